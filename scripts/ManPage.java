@@ -14,8 +14,8 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /**
- * Writes the page quorumgate(1), with each verb and flag: {@code java -cp … ManPage.java VERSION DATE}. For scripts/package. Picocli's own
- * generator writes AsciiDoc, which needs another program.
+ * Writes the page quorumgate(1), with each verb and flag: {@code java -cp … ManPage.java VERSION DATE}. For
+ * scripts/package. Picocli's own generator writes AsciiDoc, which needs another program.
  */
 final class ManPage {
     private static final String HEAD = """

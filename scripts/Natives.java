@@ -12,10 +12,12 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Selects the native libraries of one platform from a folder of jars: {@code java Natives.java strip|unpack linux-x86_64 FROM TO}.
+ * Selects the native libraries of one platform from a folder of jars:
+ * {@code java Natives.java strip|unpack linux-x86_64 FROM TO}.
  *
- * <p>{@code strip} copies the jars without the libraries of other platforms. All else stays as it is, in its order, so that the same jar
- * gives the same bytes. {@code unpack} writes the libraries as files, which the launcher passes to Java.
+ * <p>{@code strip} copies the jars without the libraries of other platforms. All else stays as it is, in its order, so
+ * that the same jar gives the same bytes. {@code unpack} writes the libraries as files, which the launcher passes to
+ * Java.
  */
 final class Natives {
     private static final Pattern NATIVE = Pattern.compile(".*\\.(so|dll|dylib|jnilib)(\\.\\d+)*");

@@ -16,8 +16,8 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
 /**
- * Prints the summary of scripts/test from folders of Surefire's reports, and exits with 1 if anything has failed. A step
- * that fails counts like a test, so that a failed run never ends with "0 failed".
+ * Prints the summary of scripts/test from folders of Surefire's reports, and exits with 1 if anything has failed. A
+ * step that fails counts like a test, so that a failed run never ends with "0 failed".
  */
 public final class TestSummary {
     private static final int FAILURES_IN_FULL = 10;

@@ -11,7 +11,10 @@ import io.opentelemetry.sdk.metrics.InstrumentSelector;
 import io.opentelemetry.sdk.metrics.View;
 import java.util.concurrent.TimeUnit;
 
-/** A short program with the OpenTelemetry SDK. Its argument is the number of flushes; the environment configures the rest. */
+/**
+ * A short program with the OpenTelemetry SDK. Its argument is the number of flushes; the environment configures the
+ * rest.
+ */
 public final class Export {
     public static void main(String[] args) {
         OpenTelemetrySdk sdk = AutoConfiguredOpenTelemetrySdk.builder()

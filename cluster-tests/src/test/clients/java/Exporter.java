@@ -9,8 +9,8 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.net.URI;
 
 /**
- * Pushes with prometheus-metrics-exporter-pushgateway: URL PROMETHEUS_PROTOBUF|PROMETHEUS_TEXT push|pushAdd|refused|delete.
- * CREDENTIALS may be USER:PASSWORD.
+ * Pushes with prometheus-metrics-exporter-pushgateway: URL PROMETHEUS_PROTOBUF|PROMETHEUS_TEXT
+ * push|pushAdd|refused|delete. CREDENTIALS may be USER:PASSWORD.
  */
 public class Exporter {
     public static void main(String[] arguments) throws Exception {

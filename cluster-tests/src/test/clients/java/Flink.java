@@ -8,7 +8,10 @@ import org.apache.flink.runtime.metrics.DescriptiveStatisticsHistogram;
 import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
 
-/** A Flink mini cluster whose job counts 1,000 rows, and then stays until it is killed. The arguments are the folder with config.yaml, and the parallelism. */
+/**
+ * A Flink mini cluster whose job counts 1,000 rows, and then stays until it is killed. The arguments are the folder
+ * with config.yaml, and the parallelism.
+ */
 public class Flink {
     public static void main(String[] arguments) throws Exception {
         var flink = StreamExecutionEnvironment.createLocalEnvironment(

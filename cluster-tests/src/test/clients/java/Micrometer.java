@@ -3,7 +3,10 @@ import io.micrometer.core.instrument.Timer;
 import io.micrometer.registry.otlp.OtlpMeterRegistry;
 import java.time.Duration;
 
-/** One short run. The argument is the setting of its timer: plain or percentiles. With "agent", the Java agent exports it. */
+/**
+ * One short run. The argument is the setting of its timer: plain or percentiles. With "agent", the Java agent exports
+ * it.
+ */
 public final class Micrometer {
     private Micrometer() {}
 

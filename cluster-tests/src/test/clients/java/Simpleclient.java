@@ -9,8 +9,8 @@ import java.net.URI;
 import java.util.Map;
 
 /**
- * Pushes with simpleclient_pushgateway, the client of many old programs: URL push|pushAdd|refused|delete. CREDENTIALS may be
- * USER:PASSWORD.
+ * Pushes with simpleclient_pushgateway, the client of many old programs: URL push|pushAdd|refused|delete. CREDENTIALS
+ * may be USER:PASSWORD.
  */
 public class Simpleclient {
     public static void main(String[] arguments) throws Exception {

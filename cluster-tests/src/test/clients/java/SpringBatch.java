@@ -11,7 +11,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.transaction.PlatformTransactionManager;
 
-/** A Spring Batch job that counts 1,000 rows. With --fail=true, it then fails. Its other arguments are those of Spring Boot. */
+/**
+ * A Spring Batch job that counts 1,000 rows. With --fail=true, it then fails. Its other arguments are those of Spring
+ * Boot.
+ */
 @Configuration
 @EnableAutoConfiguration
 public class SpringBatch {

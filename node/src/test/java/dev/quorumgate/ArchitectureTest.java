@@ -77,7 +77,8 @@ class ArchitectureTest {
     private static final List<String> PACKAGES =
             List.of("common", "metrics", "state", "storage", "cluster", "config", "gateway", "http", "admin", "app");
 
-    private static final String[] STATE_MACHINE = packagePatterns("state", "metrics.model", "metrics.sum", "common.tree");
+    private static final String[] STATE_MACHINE =
+            packagePatterns("state", "metrics.model", "metrics.sum", "common.tree");
 
     /**
      * The state factories that any package may call, because each returns a consistent state view, a plain value, or a
@@ -106,7 +107,8 @@ class ArchitectureTest {
     void packagesDependOnlyOnLowerLayers() {
         for (int i = 1; i < PACKAGES.size(); i++) {
             noClasses()
-                    .that(resideInAnyPackage(packagePatterns(PACKAGES.subList(0, i).toArray(String[]::new))))
+                    .that(resideInAnyPackage(
+                            packagePatterns(PACKAGES.subList(0, i).toArray(String[]::new))))
                     .should()
                     .dependOnClassesThat(resideInAnyPackage(packagePatterns(PACKAGES.get(i))))
                     .check(CLASSES);

@@ -31,7 +31,8 @@ final class AggregationBench {
      * @param path maps a group number to the URL path after {@code /metrics/job/}
      * @param body derives the request body from the default body of ten gauges
      */
-    private record CustomPushes(BenchSubject server, IntFunction<String> path, UnaryOperator<String> body, boolean sendKeys)
+    private record CustomPushes(
+            BenchSubject server, IntFunction<String> path, UnaryOperator<String> body, boolean sendKeys)
             implements BenchSubject.Decorator {
         @Override
         public byte[] buildPush(int group, byte[] gauges) {
@@ -56,8 +57,11 @@ final class AggregationBench {
             workloads.put("own groups", new CustomPushes(node, perSenderPath, counters, false));
             workloads.put("one sum", new CustomPushes(node, any -> "sum", counters, false));
             workloads.put("one sum, with keys", new CustomPushes(node, any -> "sum", counters, true));
-            workloads.put("one sum of a histogram", new CustomPushes(node, any -> "sum", any -> histogramBody(), false));
-            workloads.put("Pushgateway, own groups", new CustomPushes(PushgatewaySubject.start(run), perSenderPath, counters, false));
+            workloads.put(
+                    "one sum of a histogram", new CustomPushes(node, any -> "sum", any -> histogramBody(), false));
+            workloads.put(
+                    "Pushgateway, own groups",
+                    new CustomPushes(PushgatewaySubject.start(run), perSenderPath, counters, false));
             Map<String, BenchSubject> sizes = new LinkedHashMap<>();
             sizes.put("one of 10 series", prefillSeries(node, 10));
             sizes.put("one of 100,000 series", prefillSeries(node, MANY_SERIES));
@@ -74,8 +78,8 @@ final class AggregationBench {
                 new Table(columns.keySet().iterator().next(), columns.keySet().toArray(String[]::new));
         for (int round = 0; round < 3 * plan.rounds(); round++) {
             for (Map.Entry<String, BenchSubject> column : columns.entrySet()) {
-                PushLoad.Result result =
-                        new PushLoad(column.getValue(), BenchPlan.CLIENTS).run(BenchPlan.CLIENTS, plan.scaleSeconds(ROUND_SECONDS));
+                PushLoad.Result result = new PushLoad(column.getValue(), BenchPlan.CLIENTS)
+                        .run(BenchPlan.CLIENTS, plan.scaleSeconds(ROUND_SECONDS));
                 table.add("pushes/s", column.getKey(), result.perSecond());
                 table.add("CPU for a push, µs", column.getKey(), result.cpuMicros());
             }

@@ -20,7 +20,8 @@ public final class Bench {
             "--rates",
             "--node");
 
-    private static final List<String> BASELINE_BENCHMARKS = List.of("--burst", "--short", "--secured", "--rates", "--old-runs");
+    private static final List<String> BASELINE_BENCHMARKS =
+            List.of("--burst", "--short", "--secured", "--rates", "--old-runs");
 
     private Bench() {}
 
@@ -48,8 +49,10 @@ public final class Bench {
      * Returns the setups for this checkout, followed by the baseline version of each {@code compared} setup if a
      * baseline is given.
      */
-    private static List<NodeSetup> withBaseline(List<NodeSetup> current, Optional<Path> baseline, List<NodeSetup> compared) {
-        return Stream.concat(current.stream(), compared.stream().flatMap(setup -> baseline.map(setup::forBaseline).stream()))
+    private static List<NodeSetup> withBaseline(
+            List<NodeSetup> current, Optional<Path> baseline, List<NodeSetup> compared) {
+        return Stream.concat(
+                        current.stream(), compared.stream().flatMap(setup -> baseline.map(setup::forBaseline).stream()))
                 .toList();
     }
 

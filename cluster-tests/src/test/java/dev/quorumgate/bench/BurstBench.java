@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures how newly started clusters handle a {@link RequestBurst} of simultaneous pushes, both as soon as they are ready and
- * after an idle period.
+ * Measures how newly started clusters handle a {@link RequestBurst} of simultaneous pushes, both as soon as they are
+ * ready and after an idle period.
  */
 final class BurstBench {
     private static final int CLIENTS = 3000;
@@ -65,6 +65,7 @@ final class BurstBench {
     }
 
     private RequestBurst sendBurst(BenchSubject subject) throws IOException {
-        return RequestBurst.run(subject.addresses(), plan.scaleCount(CLIENTS), client -> subject.buildPush(client, BODY));
+        return RequestBurst.run(
+                subject.addresses(), plan.scaleCount(CLIENTS), client -> subject.buildPush(client, BODY));
     }
 }

@@ -92,7 +92,10 @@ final class ClusterBench {
             // One continuous round per cluster. Alternating short rounds would give the JIT compilers extra time while
             // etcd is measured.
             String earlyRow = "pushes/s, after %.0f s of load".formatted(plan.scaleSeconds(EARLY_SECONDS));
-            table.add(earlyRow, quorumgateColumn, plan.saturate(nodes, COLD_SECONDS).perSecond());
+            table.add(
+                    earlyRow,
+                    quorumgateColumn,
+                    plan.saturate(nodes, COLD_SECONDS).perSecond());
             plan.saturate(nodes, WARM_SECONDS - EARLY_SECONDS - COLD_SECONDS);
             table.add(earlyRow, "etcd", plan.saturate(etcd, COLD_SECONDS).perSecond());
             PairedComparison pair = new PairedComparison(plan, table, nodes, etcd);
@@ -104,9 +107,12 @@ final class ClusterBench {
         }
     }
 
-    private void measureColdRate(String condition, String column, BenchSubject subject) throws IOException, InterruptedException {
+    private void measureColdRate(String condition, String column, BenchSubject subject)
+            throws IOException, InterruptedException {
         table.add(
-                coldRowTitle(condition), column, plan.saturate(subject, COLD_SECONDS).perSecond());
+                coldRowTitle(condition),
+                column,
+                plan.saturate(subject, COLD_SECONDS).perSecond());
     }
 
     private String coldRowTitle(String condition) {

@@ -30,7 +30,8 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processe
         return startWithPrefixes(run, Collections.nCopies(3, prefix));
     }
 
-    static EtcdSubject startWithPrefixes(TestRun run, List<List<String>> prefixes) throws IOException, InterruptedException {
+    static EtcdSubject startWithPrefixes(TestRun run, List<List<String>> prefixes)
+            throws IOException, InterruptedException {
         return start(run, prefixes, URL, List.of(), SocketFactory.getDefault());
     }
 

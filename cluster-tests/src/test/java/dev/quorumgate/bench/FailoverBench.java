@@ -21,7 +21,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
 
-/** Measures the time from each {@link ElectionScenario} event to the first stored write, for three nodes and for etcd. */
+/**
+ * Measures the time from each {@link ElectionScenario} event to the first stored write, for three nodes and for etcd.
+ */
 final class FailoverBench {
     private static final String QUORUMGATE_COLUMN = NodeSetup.DEFAULT.columnTitle(3);
     private static final long ATTEMPT_MILLIS = 200;
@@ -47,7 +49,8 @@ final class FailoverBench {
         return table;
     }
 
-    private static double measureQuorumgate(ElectionScenario election, QuorumgateSubject subject, FaultyDisks disks) throws Exception {
+    private static double measureQuorumgate(ElectionScenario election, QuorumgateSubject subject, FaultyDisks disks)
+            throws Exception {
         TestCluster cluster = subject.cluster();
         List<ClusterNode> nodes = new ArrayList<>(cluster.followers());
         nodes.add(0, cluster.leader());
@@ -58,8 +61,11 @@ final class FailoverBench {
 
         long startNanos = System.nanoTime();
         election.trigger(nodes, cluster.cli());
-        double seconds =
-                (awaitFirstWrite(subject, BenchSubject.loopback(nodes.get(2).address().httpPort())) - startNanos) / 1e9;
+        double seconds = (awaitFirstWrite(
+                                subject,
+                                BenchSubject.loopback(nodes.get(2).address().httpPort()))
+                        - startNanos)
+                / 1e9;
 
         for (ClusterNode node : nodes) {
             disks.heal(node);

@@ -22,7 +22,8 @@ record GrowthBench(BenchPlan plan, Table table, QuorumgateSubject node, int grou
     static Table run(BenchPlan plan) throws IOException, InterruptedException {
         List<Integer> sizes = List.of(plan.scaleCount(1_000), plan.scaleCount(10_000), plan.scaleCount(100_000));
         Table table = new Table(
-                columnTitle(sizes.get(0)), sizes.stream().map(GrowthBench::columnTitle).toArray(String[]::new));
+                columnTitle(sizes.get(0)),
+                sizes.stream().map(GrowthBench::columnTitle).toArray(String[]::new));
         try (TestRun smallRun = new TestRun(Path.of("bench/few"));
                 TestRun mediumRun = new TestRun(Path.of("bench/more"));
                 TestRun largeRun = new TestRun(Path.of("bench/many"))) {
@@ -63,7 +64,9 @@ record GrowthBench(BenchPlan plan, Table table, QuorumgateSubject node, int grou
 
     private void measureScrapes() throws IOException, InterruptedException {
         PushLoad load = new PushLoad(node, groups);
-        addResult("push p50, one client, ms", load.run(1, plan.scaleSeconds(ROUND_SECONDS)).p50Millis());
+        addResult(
+                "push p50, one client, ms",
+                load.run(1, plan.scaleSeconds(ROUND_SECONDS)).p50Millis());
         ScrapeLoad scrapes = new ScrapeLoad(node);
         addResult("gzip scrape, all groups changed, ms", scrapes.timeGzipScrape() * 1e3);
         for (int round = 0; round < plan.rounds(); round++) {
@@ -71,9 +74,12 @@ record GrowthBench(BenchPlan plan, Table table, QuorumgateSubject node, int grou
             addResult("gzip scrape, 1 % changed, ms", scrapes.timeGzipScrape() * 1e3);
             addResult("gzip scrape, unchanged, ms", scrapes.timeGzipScrape() * 1e3);
 
-            addResult("first byte of the web page, ms", new PageLoad(node).fetch().firstByteSeconds() * 1e3);
+            addResult(
+                    "first byte of the web page, ms", new PageLoad(node).fetch().firstByteSeconds() * 1e3);
         }
-        addResult("memory after the load, MiB", ProcessStats.residentMib(node.pids().get(0)));
+        addResult(
+                "memory after the load, MiB",
+                ProcessStats.residentMib(node.pids().get(0)));
     }
 
     private void measureIdleAndRestart() throws IOException, InterruptedException {

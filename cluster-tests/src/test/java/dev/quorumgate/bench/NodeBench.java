@@ -47,7 +47,8 @@ final class NodeBench {
                     table.add(
                             RATE,
                             column.getKey(),
-                            plan.saturate(column.getValue(), PairedComparison.ROUND_SECONDS).perSecond());
+                            plan.saturate(column.getValue(), PairedComparison.ROUND_SECONDS)
+                                    .perSecond());
                 }
             }
             // With the consistency check, a push takes seconds, so there is one long round. Latency grows with the
@@ -91,7 +92,10 @@ final class NodeBench {
                 "push p99 at 200/s, %,d groups scraped each second, ms".formatted(groups), subject, steady.p99Millis());
         scrapes.timeGzipScrape();
         for (int round = 0; round < plan.rounds(); round++) {
-            pair.addResult("gzip scrape of %,d unchanged groups, ms".formatted(groups), subject, scrapes.timeGzipScrape() * 1e3);
+            pair.addResult(
+                    "gzip scrape of %,d unchanged groups, ms".formatted(groups),
+                    subject,
+                    scrapes.timeGzipScrape() * 1e3);
             pair.addResult("size of that scrape, MB", subject, scrapes.lastResponseBytes() / 1e6);
         }
     }

@@ -15,7 +15,8 @@ record NodeSetup(String title, Path home, List<String> prefix) {
     private static final Path PACKAGED = Build.root().resolve("target/bench");
 
     static final NodeSetup DEFAULT = new NodeSetup("burst", PACKAGED, List.of());
-    static final NodeSetup THROUGHPUT = new NodeSetup("throughput", PACKAGED, List.of("env", "QUORUMGATE_PROFILE=throughput"));
+    static final NodeSetup THROUGHPUT =
+            new NodeSetup("throughput", PACKAGED, List.of("env", "QUORUMGATE_PROFILE=throughput"));
     static final NodeSetup WITHOUT_CACHE =
             new NodeSetup("burst, no cache", PACKAGED, List.of("env", "QUORUMGATE_CLASS_ARCHIVE=false"));
     static final List<NodeSetup> ALL = List.of(DEFAULT, THROUGHPUT, WITHOUT_CACHE);

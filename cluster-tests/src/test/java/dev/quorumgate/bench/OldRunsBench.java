@@ -65,8 +65,13 @@ record OldRunsBench(BenchPlan plan, List<NodeSetup> setups) {
             for (Map.Entry<String, BenchSubject> column : subjects.entrySet()) {
                 pushRun(column.getValue(), workload, RUNS + round);
                 table.add(
-                        workload.title + ": CPU for a scrape, ms", column.getKey(), cpuMillisPerRequest(column.getValue(), "/metrics"));
-                table.add(workload.title + ": CPU for the job list, ms", column.getKey(), cpuMillisPerRequest(column.getValue(), "/"));
+                        workload.title + ": CPU for a scrape, ms",
+                        column.getKey(),
+                        cpuMillisPerRequest(column.getValue(), "/metrics"));
+                table.add(
+                        workload.title + ": CPU for the job list, ms",
+                        column.getKey(),
+                        cpuMillisPerRequest(column.getValue(), "/"));
             }
         }
     }

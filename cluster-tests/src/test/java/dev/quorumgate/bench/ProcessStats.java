@@ -47,6 +47,7 @@ final class ProcessStats {
         String stat = Files.readString(Path.of("/proc", Long.toString(pid), "stat"));
         // The process name may contain any character, including spaces and parentheses.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-        return (Long.parseLong(fields[USER_TIME_FIELD]) + Long.parseLong(fields[USER_TIME_FIELD + 1])) / TICKS_PER_SECOND;
+        return (Long.parseLong(fields[USER_TIME_FIELD]) + Long.parseLong(fields[USER_TIME_FIELD + 1]))
+                / TICKS_PER_SECOND;
     }
 }

@@ -103,10 +103,14 @@ final class PushLoad {
                             dueNanos = System.nanoTime();
                         }
                         byte[] request = buildPush(random.nextInt(groups), random);
-                        requireSuccess(subject.connectsPerPush() ? sendOnNewConnection(clientIndex, request) : http.send(request));
+                        requireSuccess(
+                                subject.connectsPerPush()
+                                        ? sendOnNewConnection(clientIndex, request)
+                                        : http.send(request));
                         // At a constant rate, latency is measured from the scheduled send time, because a stall delays
                         // all later pushes.
-                        clientLatencies.recordValue(Math.min(LATENCY_MICROS_MAX, (System.nanoTime() - dueNanos) / 1000));
+                        clientLatencies.recordValue(
+                                Math.min(LATENCY_MICROS_MAX, (System.nanoTime() - dueNanos) / 1000));
 
                         dueNanos += (long) (intervalSeconds * 1e9);
                     }
@@ -156,7 +160,8 @@ final class PushLoad {
         }
     }
 
-    private static void awaitClients(ExecutorService threads, List<Future<?>> futures) throws IOException, InterruptedException {
+    private static void awaitClients(ExecutorService threads, List<Future<?>> futures)
+            throws IOException, InterruptedException {
         try {
             for (Future<?> future : futures) {
                 future.get();

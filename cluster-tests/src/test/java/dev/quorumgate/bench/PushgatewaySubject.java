@@ -20,7 +20,8 @@ record PushgatewaySubject(List<InetSocketAddress> addresses, List<Long> pids) im
         return start(run, "pushgateway-defaults", "--no-push.disable-consistency-check");
     }
 
-    private static BenchSubject start(TestRun run, String name, String consistencyFlag) throws IOException, InterruptedException {
+    private static BenchSubject start(TestRun run, String name, String consistencyFlag)
+            throws IOException, InterruptedException {
         int port = FreePorts.allocate();
         NodeProcess process = run.newProcess(
                 name,

@@ -46,7 +46,12 @@ record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements 
         Path config = Files.writeString(
                 run.directory("tls").resolve("web.yml"),
                 "tls_server_config: {cert_file: node.crt, key_file: node.key}\n");
-        return start(run, 1, NodeSetup.DEFAULT, BenchSubject.createTlsSocketFactory(certificates.ca()), "--web.config.file=" + config);
+        return start(
+                run,
+                1,
+                NodeSetup.DEFAULT,
+                BenchSubject.createTlsSocketFactory(certificates.ca()),
+                "--web.config.file=" + config);
     }
 
     @Override

@@ -1,10 +1,10 @@
 package dev.quorumgate.bench;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.shipped.Balancers;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -42,7 +42,8 @@ final class RestartBench {
                 for (boolean isLast = false; !isLast; ) {
                     isLast = restart.isDone();
                     PushLoad.Result round = load.runAtRate(PER_SECOND, BenchPlan.CLIENTS, ROUND_SECONDS);
-                    maxLatencyMicros = Math.max(maxLatencyMicros, round.latencies().getMaxValue());
+                    maxLatencyMicros =
+                            Math.max(maxLatencyMicros, round.latencies().getMaxValue());
                 }
                 table.add("rolling restart under 300 pushes/s, s", setup.columnTitle(3), restart.get());
                 table.add("its maximum latency, s", setup.columnTitle(3), maxLatencyMicros / 1e6);
@@ -57,7 +58,8 @@ final class RestartBench {
         Gateway gateway =
                 Balancers.startHaProxy(run, "haproxy", nodes, "", List.of()).gateway();
         Await.until("HAProxy passes requests on", gateway::isReady);
-        return new Balancer(List.of(BenchSubject.loopback(URI.create(gateway.url()).getPort())), List.of());
+        return new Balancer(
+                List.of(BenchSubject.loopback(URI.create(gateway.url()).getPort())), List.of());
     }
 
     /** Restarts the nodes one at a time, and returns the elapsed seconds. */

@@ -16,7 +16,8 @@ import javax.net.SocketFactory;
  * A cluster secured as the manual describes: three nodes behind HAProxy, with TLS on every connection, basic auth and
  * access rules.
  */
-record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, SocketFactory sockets) implements BenchSubject {
+record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, SocketFactory sockets)
+        implements BenchSubject {
     private static final String WEB_CONFIG = """
             tls_server_config: {cert_file: tls.crt, key_file: tls.key}
             basic_auth_users: {batch: $2b$10$ErxIE/8T3HEJI/hIrQL.Wuzb16P69GnElIcirjSxDqtqIHN1bDnqe}
@@ -56,7 +57,8 @@ record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, Socket
                 "",
                 List.of("NODES_CA=" + tls.resolve("ca.crt"), "BALANCER_CERTIFICATE=" + tls.resolve("tls.crt")));
         BenchSubject cluster = new SecuredCluster(
-                List.of(BenchSubject.loopback(URI.create(balancer.gateway().url()).getPort())),
+                List.of(BenchSubject.loopback(
+                        URI.create(balancer.gateway().url()).getPort())),
                 Stream.concat(nodes.pids().stream(), Stream.of(balancer.pid())).toList(),
                 sockets);
         cluster.awaitReady("/-/ready");

@@ -48,7 +48,8 @@ record ShortLoadBench(BenchPlan plan, List<NodeSetup> setups) {
         }
     }
 
-    private static void recordMemory(Table table, String phase, Map.Entry<String, BenchSubject> column) throws IOException {
+    private static void recordMemory(Table table, String phase, Map.Entry<String, BenchSubject> column)
+            throws IOException {
         for (long pid : column.getValue().pids()) {
             table.add("resident MiB of a process, " + phase, column.getKey(), ProcessStats.residentMib(pid));
         }

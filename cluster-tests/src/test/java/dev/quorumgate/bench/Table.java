@@ -64,7 +64,8 @@ final class Table {
         text.append("\n| --- |").append(" ---: |".repeat(columns.size())).append('\n');
         for (String row : rows.keySet()) {
             text.append("| ").append(row).append(" |");
-            columns.forEach(column -> text.append(' ').append(formatCell(row, column)).append(" |"));
+            columns.forEach(
+                    column -> text.append(' ').append(formatCell(row, column)).append(" |"));
             text.append('\n');
         }
         return text.toString();

@@ -49,13 +49,16 @@ final class BodyComparison {
                     Exposition.of(quorumgate).withoutHelp(),
                     Exposition.of(pushgateway).withoutHelp());
         }
-        return ErrorMessageComparison.isEquivalent(step) ? "" : "Quorumgate: " + quorumgate + "\n    Pushgateway: " + pushgateway;
+        return ErrorMessageComparison.isEquivalent(step)
+                ? ""
+                : "Quorumgate: " + quorumgate + "\n    Pushgateway: " + pushgateway;
     }
 
     /** Returns whether the two query API responses are equal, ignoring the families that match the predicate. */
     static boolean isSameJsonExcept(BiPredicate<String, JsonObject> isIgnored, SequenceStep step) {
         return removeFamilies(isIgnored, parseNormalizedJson(step.quorumgate().text()))
-                .equals(removeFamilies(isIgnored, parseNormalizedJson(step.pushgateway().text())));
+                .equals(removeFamilies(
+                        isIgnored, parseNormalizedJson(step.pushgateway().text())));
     }
 
     /**
@@ -114,12 +117,15 @@ final class BodyComparison {
         return quorumgate.equals(pushgateway) ? "" : "Quorumgate: " + quorumgate + "\n    Pushgateway: " + pushgateway;
     }
 
-    private static String describeDifference(Map<String, List<String>> quorumgate, Map<String, List<String>> pushgateway) {
+    private static String describeDifference(
+            Map<String, List<String>> quorumgate, Map<String, List<String>> pushgateway) {
         Map<String, List<String>> onlyQuorumgate = new TreeMap<>(quorumgate);
         Map<String, List<String>> onlyPushgateway = new TreeMap<>(pushgateway);
         onlyQuorumgate.entrySet().removeAll(pushgateway.entrySet());
         onlyPushgateway.entrySet().removeAll(quorumgate.entrySet());
-        return onlyQuorumgate.isEmpty() && onlyPushgateway.isEmpty() ? "" : "Quorumgate: " + onlyQuorumgate + "\n    Pushgateway: " + onlyPushgateway;
+        return onlyQuorumgate.isEmpty() && onlyPushgateway.isEmpty()
+                ? ""
+                : "Quorumgate: " + onlyQuorumgate + "\n    Pushgateway: " + onlyPushgateway;
     }
 
     /** Returns the pushed families of a protobuf scrape by name, with the metrics rendered as strings and sorted. */

@@ -29,8 +29,7 @@ import java.util.regex.Pattern;
 final class BodyDifferences {
     private static final Set<ComparedAspect> REJECTION_ASPECTS = Set.of(STATUS, BODY, SHOWN);
 
-    private static final Pattern PARTLY_QUOTED_NAME =
-            Pattern.compile("(?m)(?:^|[{,\\s])[a-zA-Z_:][a-zA-Z0-9_:]*\"");
+    private static final Pattern PARTLY_QUOTED_NAME = Pattern.compile("(?m)(?:^|[{,\\s])[a-zA-Z_:][a-zA-Z0-9_:]*\"");
 
     private static final Pattern LABEL_BEFORE_NAME = Pattern.compile(
             "(?s)TYPE \\S+ \\w*(?:histogram|summary).*\\{[^{}\n]*=\\s*\"[^\n]*\"\\s*,\\s*\"[^\"\n]*\"\\s*[,}]");
@@ -58,7 +57,9 @@ final class BodyDifferences {
                     "the meaning is clear, and Prometheus accepts most of it in a scrape",
                     REJECTION_ASPECTS,
                     step -> step.pushgateway().text().startsWith("text format parsing error in line ")
-                            && TOLERATED_PARSE_ERROR.matcher(step.pushgateway().text()).find(),
+                            && TOLERATED_PARSE_ERROR
+                                    .matcher(step.pushgateway().text())
+                                    .find(),
                     GatewayMode.DEFAULT,
                     List.of(push("m 1 \r\nn 1"))),
             new KnownDifference(
@@ -178,7 +179,8 @@ final class BodyDifferences {
                     step -> step.isProtobuf()
                             && step.pushgatewayAccepts()
                             && (step.bothAcceptUnchecked()
-                                    ? ProtobufFamilies.fromRequest(step.request()).stream().anyMatch(BodyDifferences::hasTypeMismatch)
+                                    ? ProtobufFamilies.fromRequest(step.request()).stream()
+                                            .anyMatch(BodyDifferences::hasTypeMismatch)
                                     : step.quorumgateRejects(400, " is not a")
                                             && !step.quorumgateRejects(400, " group {")),
                     GatewayMode.DEFAULT,
@@ -246,9 +248,8 @@ final class BodyDifferences {
                     REJECTION_ASPECTS,
                     step -> !step.isProtobuf()
                             && step.pushedBodies()
-                                    .anyMatch(text -> PARTLY_QUOTED_NAME
-                                            .matcher(text)
-                                            .find())
+                                    .anyMatch(text ->
+                                            PARTLY_QUOTED_NAME.matcher(text).find())
                             && step.quorumgateRejects(400, "text format parsing error in line "),
                     GatewayMode.DEFAULT,
                     List.of(push("m{ab\"c\"=\"x\"} 1\n"))));
@@ -270,7 +271,8 @@ final class BodyDifferences {
         boolean isLeInGroupingKey = step.decodedPath().matches("(?s).*/le(@base64)?/.*");
         String body = step.request().bodyText();
         return (isLeInGroupingKey && body.toLowerCase(Locale.ROOT).contains("histogram"))
-                || ProtobufFamilies.fromRequest(step.request()).stream().anyMatch(family -> hasHistogramWithLeLabel(family, isLeInGroupingKey));
+                || ProtobufFamilies.fromRequest(step.request()).stream()
+                        .anyMatch(family -> hasHistogramWithLeLabel(family, isLeInGroupingKey));
     }
 
     private static boolean hasHistogramWithLeLabel(MetricFamily family, boolean isLeInGroupingKey) {

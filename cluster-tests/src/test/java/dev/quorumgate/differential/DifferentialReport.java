@@ -48,7 +48,8 @@ public final class DifferentialReport {
     @Override
     public String toString() {
         StringBuilder text = new StringBuilder();
-        text.append(String.format(Locale.ROOT, "%,d requests compared in %,d sequences%n", requestCount(), sequenceCount));
+        text.append(
+                String.format(Locale.ROOT, "%,d requests compared in %,d sequences%n", requestCount(), sequenceCount));
         requestCounts.forEach((name, count) -> text.append(String.format(Locale.ROOT, "  %7d  %s%n", count, name)));
         text.append(String.format("known differences%n"));
         knownCounts.forEach((name, count) ->
@@ -77,7 +78,8 @@ public final class DifferentialReport {
                 result.findings().stream().map(Difference::aspect).toList();
         return last.mode() + " " + last.request().method() + aspects
                 + last.quorumgate().status()
-                + normalizeMessage(last.quorumgate().text()) + "/" + last.pushgateway().status()
+                + normalizeMessage(last.quorumgate().text()) + "/"
+                + last.pushgateway().status()
                 + normalizeMessage(last.pushgateway().text());
     }
 

@@ -28,7 +28,8 @@ final class ErrorMessageComparison {
         String quorumgate = step.quorumgate().text();
         String pushgateway = step.pushgateway().text();
         if (pushgateway.startsWith(INCONSISTENT)) {
-            return quorumgate.startsWith(INCONSISTENT) && hasCommonError(parseErrors(quorumgate), parseErrors(pushgateway));
+            return quorumgate.startsWith(INCONSISTENT)
+                    && hasCommonError(parseErrors(quorumgate), parseErrors(pushgateway));
         }
         boolean encoded = step.request().header("Content-Encoding").isPresent();
         if (encoded && pushgateway.startsWith(TEXT_FORMAT) && !quorumgate.startsWith(TEXT_FORMAT)) {

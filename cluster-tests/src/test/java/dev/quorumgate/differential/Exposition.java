@@ -19,7 +19,8 @@ import java.util.stream.Collectors;
 record Exposition(int status, Map<String, Family> families) {
     private static final Pattern INTERNAL_METRIC =
             Pattern.compile("(go|process|promhttp|pushgateway|jvm|quorumgate)_.*|" + GatewayPair.BARRIER);
-    private static final Pattern NONZERO_PUSH_TIME = Pattern.compile("^(push_(?:failure_)?time_seconds\\{[^\\n]*}) (?!0$).*");
+    private static final Pattern NONZERO_PUSH_TIME =
+            Pattern.compile("^(push_(?:failure_)?time_seconds\\{[^\\n]*}) (?!0$).*");
     private static final Pattern LE_OR_QUANTILE_LABEL = Pattern.compile("[,{](?:le|quantile)=\"[^\"]*\"(?=} )");
 
     /**
@@ -131,7 +132,8 @@ record Exposition(int status, Map<String, Family> families) {
             }
             int labelsStart = line.indexOf('{');
             int valueStart = line.lastIndexOf(' ');
-            return LE_OR_QUANTILE_LABEL.matcher(line.substring(Math.max(0, labelsStart), valueStart) + " ")
+            return LE_OR_QUANTILE_LABEL
+                    .matcher(line.substring(Math.max(0, labelsStart), valueStart) + " ")
                     .replaceFirst("");
         }
 

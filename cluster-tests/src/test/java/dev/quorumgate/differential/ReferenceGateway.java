@@ -1,10 +1,10 @@
 package dev.quorumgate.differential;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prerequisites;
 import dev.quorumgate.differential.wire.HttpConnection;
@@ -114,7 +114,8 @@ final class ReferenceGateway {
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
-        throw new IOException("the Pushgateway does not show push " + barrierCount + ", which it answered by " + pushed);
+        throw new IOException(
+                "the Pushgateway does not show push " + barrierCount + ", which it answered by " + pushed);
     }
 
     private void startProcess() throws IOException {

@@ -57,7 +57,8 @@ final class ResponseDifferences {
                     "Gauge histograms in `/api/v1`",
                     "scrapes and the API should show everything that was pushed",
                     Set.of(BODY),
-                    step -> hasOnlyKnownJsonDifferences(step) && step.pushgateway().text().contains("GAUGE_HISTOGRAM"),
+                    step -> hasOnlyKnownJsonDifferences(step)
+                            && step.pushgateway().text().contains("GAUGE_HISTOGRAM"),
                     GatewayMode.DEFAULT,
                     List.of(Request.put("/metrics/job/a", "# TYPE h gaugehistogram\nh_count 1\n"), JSON)),
             new KnownDifference(
@@ -65,7 +66,8 @@ final class ResponseDifferences {
                     "A protobuf family without metrics",
                     "the family is not stored",
                     Set.of(BODY),
-                    step -> hasOnlyKnownJsonDifferences(step) && step.pushgateway().text().contains("\"metrics\":[]"),
+                    step -> hasOnlyKnownJsonDifferences(step)
+                            && step.pushgateway().text().contains("\"metrics\":[]"),
                     GatewayMode.DEFAULT,
                     List.of(
                             ProtobufFamilies.pushRequest(
@@ -76,7 +78,8 @@ final class ResponseDifferences {
                     "A protobuf metric with values of several types",
                     "the value that fits the type of the family counts, as in a scrape",
                     Set.of(BODY),
-                    step -> hasOnlyKnownJsonDifferences(step) && !ambiguousFamilyNames(step).isEmpty(),
+                    step -> hasOnlyKnownJsonDifferences(step)
+                            && !ambiguousFamilyNames(step).isEmpty(),
                     GatewayMode.DEFAULT,
                     List.of(
                             ProtobufFamilies.pushRequest(MetricFamily.newBuilder()
@@ -143,7 +146,8 @@ final class ResponseDifferences {
         Set<String> ambiguous = ambiguousFamilyNames(step);
         return step.rawPath().equals(JSON.target())
                 && step.quorumgate().status() == 200
-                && BodyComparison.isSameJsonExcept((name, family) -> ambiguous.contains(name) || isKnownToDiffer(family), step);
+                && BodyComparison.isSameJsonExcept(
+                        (name, family) -> ambiguous.contains(name) || isKnownToDiffer(family), step);
     }
 
     private static boolean isKnownToDiffer(JsonObject family) {

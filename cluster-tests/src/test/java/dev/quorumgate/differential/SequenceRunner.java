@@ -27,7 +27,8 @@ public final class SequenceRunner implements AutoCloseable {
      * @param knownDifferences the known differences that occurred
      * @param findings the differences in the last step that no known difference explains
      */
-    public record SequenceResult(List<SequenceStep> steps, List<KnownDifference> knownDifferences, List<Difference> findings) {
+    public record SequenceResult(
+            List<SequenceStep> steps, List<KnownDifference> knownDifferences, List<Difference> findings) {
         boolean hasNoFindings() {
             return findings.isEmpty();
         }
@@ -67,8 +68,8 @@ public final class SequenceRunner implements AutoCloseable {
                 List<Difference> differences = StepComparison.findDifferences(step);
                 List<KnownDifference> matching = findKnownDifferences(step, differences);
                 List<Difference> findings = differences.stream()
-                        .filter(each ->
-                                matching.stream().noneMatch(rule -> rule.aspects().contains(each.aspect())))
+                        .filter(each -> matching.stream()
+                                .noneMatch(rule -> rule.aspects().contains(each.aspect())))
                         .toList();
                 encountered.addAll(matching);
                 if (!findings.isEmpty() || haveDiverged(step, differences)) {
@@ -99,7 +100,8 @@ public final class SequenceRunner implements AutoCloseable {
         return differences.stream()
                 .map(Difference::aspect)
                 .anyMatch(each -> each == ComparedAspect.SHOWN
-                        || (step.request().isWrite() && (each == ComparedAspect.STATUS || each == ComparedAspect.BODY)));
+                        || (step.request().isWrite()
+                                && (each == ComparedAspect.STATUS || each == ComparedAspect.BODY)));
     }
 
     private List<KnownDifference> findKnownDifferences(SequenceStep step, List<Difference> differences) {

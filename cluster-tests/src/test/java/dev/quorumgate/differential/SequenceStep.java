@@ -39,7 +39,10 @@ public record SequenceStep(
 
     /** Returns whether both gateways accepted a push with 202 because the consistency check is disabled. */
     boolean bothAcceptUnchecked() {
-        return !mode.checksConsistency() && request.isPush() && quorumgate.status() == 202 && pushgateway.status() == 202;
+        return !mode.checksConsistency()
+                && request.isPush()
+                && quorumgate.status() == 202
+                && pushgateway.status() == 202;
     }
 
     boolean quorumgateAccepts() {

@@ -22,16 +22,19 @@ final class Shrinker {
      * Returns the result of a sequence with fewer requests or lines that differs in the same aspects, or the given
      * result if no shorter sequence does.
      */
-    SequenceRunner.SequenceResult shrink(SequenceRunner.SequenceResult original) throws IOException, InterruptedException {
+    SequenceRunner.SequenceResult shrink(SequenceRunner.SequenceResult original)
+            throws IOException, InterruptedException {
         SequenceRunner.SequenceResult best = original;
         boolean shorter = true;
         while (shorter) {
             shorter = false;
-            for (List<Request> candidate : generateCandidates(best.lastStep().requests().toList())) {
+            for (List<Request> candidate :
+                    generateCandidates(best.lastStep().requests().toList())) {
                 if (tries++ > TRIES_MAX) {
                     return best;
                 }
-                SequenceRunner.SequenceResult result = runner.run(best.lastStep().mode(), candidate);
+                SequenceRunner.SequenceResult result =
+                        runner.run(best.lastStep().mode(), candidate);
                 if (!result.hasNoFindings() && differingAspects(result).equals(differingAspects(original))) {
                     best = result;
                     shorter = true;

@@ -99,10 +99,13 @@ final class StateDifferences {
                             && (step.bothAcceptUnchecked()
                                     || (isGaugeHistogramError(step.quorumgate())
                                             && (step.pushgatewayAccepts()
-                                                    || step.pushgateway().text().startsWith(ErrorMessageComparison.INCONSISTENT)))),
+                                                    || step.pushgateway()
+                                                            .text()
+                                                            .startsWith(ErrorMessageComparison.INCONSISTENT)))),
                     GatewayMode.DEFAULT,
                     // The Pushgateway rejects one in six of these pushes, depending on its random comparison order.
-                    withPushesToManyJobs(Request.put("/metrics/job/a", "# TYPE m gauge_histogram\nm_count 1\n"), "m 1\n")),
+                    withPushesToManyJobs(
+                            Request.put("/metrics/job/a", "# TYPE m gauge_histogram\nm_count 1\n"), "m 1\n")),
             new KnownDifference(
                     "families of the Go runtime",
                     "`go_*` metrics",
@@ -118,7 +121,8 @@ final class StateDifferences {
                     "a pushed metric should not look like one of the gateway's",
                     Set.of(STATUS, SHOWN, BODY),
                     step -> step.request().bodyText().contains("quorumgate_")
-                            && (step.bothAcceptUnchecked() || step.quorumgateRejects(400, ErrorMessageComparison.INCONSISTENT)),
+                            && (step.bothAcceptUnchecked()
+                                    || step.quorumgateRejects(400, ErrorMessageComparison.INCONSISTENT)),
                     GatewayMode.DEFAULT,
                     List.of(Request.put("/metrics/job/a", "quorumgate_x 1\n"))),
             new KnownDifference(
@@ -174,7 +178,8 @@ final class StateDifferences {
                     Set.of(HELP),
                     step -> differingHelpLines(step).anyMatch(each -> isHelpEmptyInPushgateway(step, each))
                             && differingHelpLines(step)
-                                    .allMatch(each -> isHelpEmptyInPushgateway(step, each) || wasHelpPushed(step, each)),
+                                    .allMatch(
+                                            each -> isHelpEmptyInPushgateway(step, each) || wasHelpPushed(step, each)),
                     GatewayMode.DEFAULT,
                     List.of(ProtobufFamilies.pushRequest(MetricFamily.newBuilder()
                             .setName("m")
@@ -201,7 +206,8 @@ final class StateDifferences {
      * Pushgateway's random comparison order.
      */
     private static List<Request> withPushesToManyJobs(Request first, String body) {
-        Stream<Request> pushes = Stream.of("bcdefghijkl".split("")).map(job -> Request.put("/metrics/job/" + job, body));
+        Stream<Request> pushes =
+                Stream.of("bcdefghijkl".split("")).map(job -> Request.put("/metrics/job/" + job, body));
         return Stream.concat(Stream.of(first), pushes).toList();
     }
 
@@ -222,7 +228,8 @@ final class StateDifferences {
 
     private static boolean wasHelpPushed(SequenceStep step, Map.Entry<String, String> quorumgateHelp) {
         return step.pushedBodies()
-                .anyMatch(text -> text.contains(quorumgateHelp.getKey()) && containsHelp(text, quorumgateHelp.getValue()));
+                .anyMatch(text ->
+                        text.contains(quorumgateHelp.getKey()) && containsHelp(text, quorumgateHelp.getValue()));
     }
 
     private static boolean containsHelp(String text, String help) {

@@ -23,12 +23,14 @@ final class StepComparison {
                         .keySet()
                         .equals(step.pushgatewayScrape().families().keySet())) {
             differences.add(new Difference(
-                    ComparedAspect.HELP, Exposition.describeDifference(step.quorumgateScrape(), step.pushgatewayScrape())));
+                    ComparedAspect.HELP,
+                    Exposition.describeDifference(step.quorumgateScrape(), step.pushgatewayScrape())));
         }
         Exposition quorumgateScrape = step.quorumgateScrape().withoutHelp();
         Exposition pushgatewayScrape = step.pushgatewayScrape().withoutHelp();
         if (!quorumgateScrape.equals(pushgatewayScrape)) {
-            differences.add(new Difference(ComparedAspect.SHOWN, Exposition.describeDifference(quorumgateScrape, pushgatewayScrape)));
+            differences.add(new Difference(
+                    ComparedAspect.SHOWN, Exposition.describeDifference(quorumgateScrape, pushgatewayScrape)));
         }
         return differences;
     }
@@ -45,9 +47,11 @@ final class StepComparison {
         }
     }
 
-    private static void compareHeader(String name, ComparedAspect aspect, SequenceStep step, List<Difference> differences) {
+    private static void compareHeader(
+            String name, ComparedAspect aspect, SequenceStep step, List<Difference> differences) {
         // A redirect has a different body, or none.
-        boolean shouldCompare = aspect != ComparedAspect.CONTENT_TYPE || !step.pushgateway().isRedirect();
+        boolean shouldCompare =
+                aspect != ComparedAspect.CONTENT_TYPE || !step.pushgateway().isRedirect();
         String quorumgate = step.quorumgate().header(name);
         String pushgateway = step.pushgateway().header(name);
         if (shouldCompare && !quorumgate.equals(pushgateway)) {

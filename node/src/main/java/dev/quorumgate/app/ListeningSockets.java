@@ -62,7 +62,8 @@ final class ListeningSockets {
      * does not show whether an IPv6 wildcard also covers IPv4.
      */
     boolean mayConflictWith(ListenAddress address) {
-        return !nodeAddresses.contains(address.resolve()) && otherAddresses.stream().anyMatch(address::overlaps);
+        return !nodeAddresses.contains(address.resolve())
+                && otherAddresses.stream().anyMatch(address::overlaps);
     }
 
     private void readSocketTable(Path table, String nodeUser) throws IOException {

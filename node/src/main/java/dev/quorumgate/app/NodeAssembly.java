@@ -207,7 +207,8 @@ final class NodeAssembly implements Closeable {
         Optional<NodeTls> tls = NodeTls.open(config.cluster());
         tls.ifPresent(each -> components.register("certificates", each));
         DataDirectory directory = components.register(
-                "data directory", DataDirectory.openAfterShutdown(config.storage(), DIRECTORY_LOCK_TIMEOUT, logger::info));
+                "data directory",
+                DataDirectory.openAfterShutdown(config.storage(), DIRECTORY_LOCK_TIMEOUT, logger::info));
         dataDirectory = directory;
         BootstrapRestore.cleanUpInterruptedRestore(config, directory);
         DiskSpaceMonitor.requireFreeSpace(config.storage(), config.storageReserveBytes());
@@ -237,14 +238,17 @@ final class NodeAssembly implements Closeable {
                 client,
                 handshake,
                 new JoinLoop.VersionInfo(build.version(), LogFormat.NEWEST, GroupStore.FORMAT_VERSION));
-        RaftNode node = components.register("replication", createRaftNode(bootstrap, client, tls.map(NodeTls::memberTls)));
+        RaftNode node =
+                components.register("replication", createRaftNode(bootstrap, client, tls.map(NodeTls::memberTls)));
         supervisor.setFaultListener(new ExitNotice(node, client)::send);
         supervisor.setExitCleanup(node::closeStore);
 
         NodeAlarms.MonitoredFiles files = new NodeAlarms.MonitoredFiles(
-                () -> tls.flatMap(NodeTls::certificateProblem).or(webConfig::reloadError), () -> tls.map(NodeTls::memberCertificateExpiry));
+                () -> tls.flatMap(NodeTls::certificateProblem).or(webConfig::reloadError),
+                () -> tls.map(NodeTls::memberCertificateExpiry));
         Closer monitors = components.register("alarms", new Closer());
-        NodeAlarms alarms = new NodeAlarms(config, healthState, node, client, files, supervisor, shutdownHook, monitors);
+        NodeAlarms alarms =
+                new NodeAlarms(config, healthState, node, client, files, supervisor, shutdownHook, monitors);
 
         TakeoverGate gate = new TakeoverGate(this::notReadyReason);
         StateReader checkingReader = new MembershipCheckingReader(node, node.foreignMembership());
@@ -273,26 +277,39 @@ final class NodeAssembly implements Closeable {
         NodeAlarms alarms = replication.alarms();
         NodeAdmin admin = components.register("node admin", createNodeAdmin(storage.nodeIdentity(), replication));
         LastBackup lastBackup = new LastBackup(config.storage(), Clock.systemUTC());
-        NodeBackups backups =
-                new NodeBackups(admin.self().name(), build.version(), node, Clock.systemUTC(), alarms::onSnapshotCorrupt);
+        NodeBackups backups = new NodeBackups(
+                admin.self().name(), build.version(), node, Clock.systemUTC(), alarms::onSnapshotCorrupt);
         alarms.setSnapshotCheck(backups::isSnapshotReadable);
         Optional<ScheduledBackups> schedule = createScheduledBackups(node, backups, lastBackup);
-        HostDiagnosticsCollector diagnostics = new HostDiagnosticsCollector(config, webConfig, schedule, healthState.heapUsage());
+        HostDiagnosticsCollector diagnostics =
+                new HostDiagnosticsCollector(config, webConfig, schedule, healthState.heapUsage());
 
         NodeMetrics metrics = createMetrics(storage.identity(), node, alarms, lastBackup);
         metrics.registerBackupStatus(() -> schedule.map(ScheduledBackups::status));
         RuleMetrics ruleMetrics = metrics.registerRuleMetrics(node::latestView, node::tableQuota);
         metrics.registerCertificateExpiry(() -> certificateExpiries(tls, webConfig));
         CommandAppender appender = new CommandAppender(replication.commands());
-        NodeServices services = createServices(storage.identity(), node, replication.reader(), appender, metrics, admin);
+        NodeServices services =
+                createServices(storage.identity(), node, replication.reader(), appender, metrics, admin);
 
         PeerEndpoint peerEndpoint = components.register(
                 "peer service",
-                new PeerEndpoint(storage.nodeIdentity()::clusterId, replication.handshake(), node, admin::reportWhenApplied, alarms));
+                new PeerEndpoint(
+                        storage.nodeIdentity()::clusterId,
+                        replication.handshake(),
+                        node,
+                        admin::reportWhenApplied,
+                        alarms));
         AdminEndpoint adminEndpoint = components.register(
                 "admin service",
                 createAdminEndpoint(
-                        admin, replication.channels(), services, node, appender, lastBackup.withTimeRecording(backups), diagnostics));
+                        admin,
+                        replication.channels(),
+                        services,
+                        node,
+                        appender,
+                        lastBackup.withTimeRecording(backups),
+                        diagnostics));
         RpcServer rpc = components.register(
                 "admin port",
                 startRpcServer(
@@ -353,7 +370,8 @@ final class NodeAssembly implements Closeable {
                 .ifPresent(each -> components.register(
                         "scheduled backups", each.start(storage.nodeIdentity().get())));
         if (!config.scrape().maxStaleness().isZero()) {
-            components.register("freshness", startFreshnessChecks(node, config.scrape().maxStaleness()));
+            components.register(
+                    "freshness", startFreshnessChecks(node, config.scrape().maxStaleness()));
         }
     }
 
@@ -361,7 +379,8 @@ final class NodeAssembly implements Closeable {
         drain = new GracefulDrain(replication.node(), config.shutdownDelay(), () -> setDrained(true))::run;
         servers.warmUp().prepareForReadiness();
         supervisor.readiness().markReady();
-        int memberCount = Math.max(1, replication.node().configuration().allMembers().size());
+        int memberCount =
+                Math.max(1, replication.node().configuration().allMembers().size());
         StartupBanner banner = new StartupBanner(
                 config,
                 memberCount,
@@ -474,7 +493,8 @@ final class NodeAssembly implements Closeable {
                 replication.alarms());
     }
 
-    private Optional<ScheduledBackups> createScheduledBackups(RaftNode node, NodeBackups backups, LastBackup lastBackup) {
+    private Optional<ScheduledBackups> createScheduledBackups(
+            RaftNode node, NodeBackups backups, LastBackup lastBackup) {
         return config.backups()
                 .map(unused -> new ScheduledBackups(
                         config,
@@ -520,8 +540,8 @@ final class NodeAssembly implements Closeable {
 
     private NodeMetrics createMetrics(
             DataDirectory.Identity identity, RaftNode node, NodeAlarms alarms, LastBackup lastBackup) {
-        NodeMetrics metrics =
-                new NodeMetrics(build, config.cluster().isStandalone() ? Optional.empty() : Optional.of(identity.node()));
+        NodeMetrics metrics = new NodeMetrics(
+                build, config.cluster().isStandalone() ? Optional.empty() : Optional.of(identity.node()));
         metrics.registerReplicationMetrics(node::status, node::statistics);
         metrics.registerAlarmMetrics(healthState.alarmRegistry()::activeAlarms, () -> Optional.of(alarms.diskSpace()));
         metrics.registerLeaderlessMetrics(node.id(), node::status, alarms.memberReports());
@@ -537,8 +557,12 @@ final class NodeAssembly implements Closeable {
     }
 
     private static Map<String, Instant> certificateExpiries(Optional<NodeTls> tls, WebConfigFile webConfig) {
-        Map<String, Instant> expiries = new TreeMap<>(tls.map(NodeTls::certificateExpiries).orElse(Map.of()));
-        webConfig.state().tls().ifPresent(web -> expiries.put("clients", web.certificateChain().expiry()));
+        Map<String, Instant> expiries =
+                new TreeMap<>(tls.map(NodeTls::certificateExpiries).orElse(Map.of()));
+        webConfig
+                .state()
+                .tls()
+                .ifPresent(web -> expiries.put("clients", web.certificateChain().expiry()));
         return expiries;
     }
 
@@ -558,7 +582,10 @@ final class NodeAssembly implements Closeable {
                         parseBudget,
                         Optional.of(new PushMonitor(metrics, refusals, identity.node()))),
                 new DeletionService(
-                        appender, pushSettings.rules(), config.web().adminApiEnabled(), healthState.pushAdmission()::trashBytesMax),
+                        appender,
+                        pushSettings.rules(),
+                        config.web().adminApiEnabled(),
+                        healthState.pushAdmission()::trashBytesMax),
                 reader,
                 node::confirmLeadership,
                 supervisor.readiness(),

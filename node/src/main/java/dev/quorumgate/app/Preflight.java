@@ -114,7 +114,9 @@ final class Preflight {
                     + "' whenever the service stops");
         }
         String stateDirectory = System.getenv("STATE_DIRECTORY");
-        if (stateDirectory != null && DataLayout.hasNodeData(Path.of(stateDirectory)) && !DataLayout.hasNodeData(storage)) {
+        if (stateDirectory != null
+                && DataLayout.hasNodeData(Path.of(stateDirectory))
+                && !DataLayout.hasNodeData(storage)) {
             warnings.add(
                     "--storage.path: the node would start empty; to keep its data, stop the service and move the contents of '"
                             + stateDirectory + "' to '" + storage + "'");
@@ -212,7 +214,8 @@ final class Preflight {
     private void checkDataDirectory(boolean withContent) throws IOException, InterruptedException {
         Path disk = DataDirectory.requireWritable(config.storage());
         runCheck(() -> DiskSpaceMonitor.requireFreeSpace(disk, config.storageReserveBytes()));
-        Optional<DataDirectory> existing = DataDirectory.openIfUsedBefore(config.storage(), NodeAssembly.DIRECTORY_LOCK_TIMEOUT);
+        Optional<DataDirectory> existing =
+                DataDirectory.openIfUsedBefore(config.storage(), NodeAssembly.DIRECTORY_LOCK_TIMEOUT);
         if (existing.isEmpty()
                 && config.restoreFrom().isPresent()
                 && config.cluster().joinAddresses().isEmpty()

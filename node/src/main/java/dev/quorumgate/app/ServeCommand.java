@@ -57,14 +57,19 @@ final class ServeCommand {
         NodeConfig config;
         try {
             config = NodeConfigReader.read(
-                    arguments.stream().filter(each -> !CHECK_FLAGS.containsKey(each)).toList(), System.getenv());
+                    arguments.stream()
+                            .filter(each -> !CHECK_FLAGS.containsKey(each))
+                            .toList(),
+                    System.getenv());
         } catch (InvalidConfigException e) {
             System.err.print(formatError(e));
             System.exit(NodeExitCode.USAGE.number());
             return;
         }
-        Optional<Preflight.Scope> checkScope =
-                arguments.stream().map(CHECK_FLAGS::get).filter(Objects::nonNull).findFirst();
+        Optional<Preflight.Scope> checkScope = arguments.stream()
+                .map(CHECK_FLAGS::get)
+                .filter(Objects::nonNull)
+                .findFirst();
         if (checkScope.isPresent()) {
             Logging.configure(config.log());
             Preflight.Result result = Preflight.check(config, checkScope.get());

@@ -177,7 +177,8 @@ public final class TrainingRun {
      * Runs {@code count} tasks in parallel. Throws at the first failure, because the other nodes would wait forever for
      * a node that cannot start.
      */
-    private static void runInParallel(int count, Task task) throws ExecutionException, InterruptedException, IOException {
+    private static void runInParallel(int count, Task task)
+            throws ExecutionException, InterruptedException, IOException {
         CompletionService<Integer> tasks = new ExecutorCompletionService<>(Executors.newCachedThreadPool());
         var running = IntStream.range(0, count)
                 .mapToObj(index -> tasks.submit(() -> {

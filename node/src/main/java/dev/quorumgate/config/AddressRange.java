@@ -21,7 +21,9 @@ public record AddressRange(InetAddress address, int prefixBits) {
         String[] parts = text.split("/", 2);
         return parseIpLiteral(parts[0]).flatMap(address -> {
             int addressBits = Byte.SIZE * address.getAddress().length;
-            int bits = parts.length == 1 ? addressBits : parts[1].matches("\\d{1,3}") ? Integer.parseInt(parts[1]) : addressBits + 1;
+            int bits = parts.length == 1
+                    ? addressBits
+                    : parts[1].matches("\\d{1,3}") ? Integer.parseInt(parts[1]) : addressBits + 1;
             return bits <= addressBits ? Optional.of(new AddressRange(address, bits)) : Optional.empty();
         });
     }
@@ -47,7 +49,9 @@ public record AddressRange(InetAddress address, int prefixBits) {
         byte[] networkBytes = address.getAddress();
         byte[] otherBytes = other.getAddress();
         return networkBytes.length == otherBytes.length
-                && new BigInteger(1, networkBytes).xor(new BigInteger(1, otherBytes)).bitLength()
+                && new BigInteger(1, networkBytes)
+                                .xor(new BigInteger(1, otherBytes))
+                                .bitLength()
                         <= Byte.SIZE * networkBytes.length - prefixBits;
     }
 }

@@ -19,7 +19,9 @@ final class AdvertisedHost {
     static List<Member> findLocalMembers(InitialMembers members, Machine machine) {
         String name = machine.hostName();
         return Stream.<Predicate<String>>of(
-                        name::equalsIgnoreCase, host -> machine.locateHost(host).isLocal(), host -> matchesHostName(host, machine))
+                        name::equalsIgnoreCase,
+                        host -> machine.locateHost(host).isLocal(),
+                        host -> matchesHostName(host, machine))
                 .map(hostMatcher -> members.members().stream()
                         .filter(member -> hostMatcher.test(member.host()))
                         .toList())

@@ -105,7 +105,9 @@ final class ArgumentFiles {
             return argument.startsWith(prefix)
                     && !DataLayout.hasNodeData(Path.of(argument.substring(prefix.length())))
                     && DataLayout.hasNodeData(
-                            environmentPath.isEmpty() ? DefaultStorage.resolve(environment, Optional.empty()) : Path.of(environmentPath));
+                            environmentPath.isEmpty()
+                                    ? DefaultStorage.resolve(environment, Optional.empty())
+                                    : Path.of(environmentPath));
         } catch (InvalidPathException e) {
             return false;
         }

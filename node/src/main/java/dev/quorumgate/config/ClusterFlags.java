@@ -67,9 +67,12 @@ final class ClusterFlags {
         if (autoJoins && !hasMemberList) {
             errors.add(Flag.CLUSTER_AUTO_JOIN, "needs " + Flag.CLUSTER_INITIAL_MEMBERS);
         }
-        List<String> joinTargets = members.filter(memberList -> autoJoins && joinAddresses.isEmpty() && isJoinRequired(memberList, storage))
-                .map(memberList -> memberList.members().stream().map(Member::adminAddress).toList())
-                .orElseGet(() -> joinAddresses.stream().map(ListenAddress::toString).toList());
+        List<String> joinTargets = members.filter(
+                        memberList -> autoJoins && joinAddresses.isEmpty() && isJoinRequired(memberList, storage))
+                .map(memberList ->
+                        memberList.members().stream().map(Member::adminAddress).toList())
+                .orElseGet(() ->
+                        joinAddresses.stream().map(ListenAddress::toString).toList());
         return new NodeConfig.Cluster(
                 self,
                 // A returning member also joins. The member list then only provides this node's address.
@@ -100,7 +103,8 @@ final class ClusterFlags {
     private static boolean isJoinRequired(InitialMembers memberList, Path storage) {
         return DataDirectory.peekIdentity(storage)
                 .filter(identity -> identity.isJoining()
-                        || (identity.hasParticipated() && !identity.initialMembers().equals(memberList.toCanonicalString())))
+                        || (identity.hasParticipated()
+                                && !identity.initialMembers().equals(memberList.toCanonicalString())))
                 .isPresent();
     }
 
@@ -166,9 +170,12 @@ final class ClusterFlags {
         // The default node ID applies wherever that member could listen, unless another member has this machine's host
         // name.
         boolean canListenAsDefault = values.isSet(Flag.CLUSTER_LISTEN_ADDRESS)
-                && memberList.membersExcept(DEFAULT_NODE_ID).stream().noneMatch(other -> AdvertisedHost.matchesHostName(other.host(), machine));
-        Optional<Member> defaultMember = memberList.findByName(DEFAULT_NODE_ID)
-                .filter(member -> canListenAsDefault || machine.locateHost(member.host()).isLocal());
+                && memberList.membersExcept(DEFAULT_NODE_ID).stream()
+                        .noneMatch(other -> AdvertisedHost.matchesHostName(other.host(), machine));
+        Optional<Member> defaultMember = memberList
+                .findByName(DEFAULT_NODE_ID)
+                .filter(member ->
+                        canListenAsDefault || machine.locateHost(member.host()).isLocal());
         if (defaultMember.isPresent()) {
             return List.of(defaultMember.get());
         }
@@ -176,7 +183,8 @@ final class ClusterFlags {
         List<Member> addressMatches = memberList.members().stream()
                 .filter(member -> member.raftAddress().equals(advertised))
                 .toList();
-        List<Member> candidates = addressMatches.isEmpty() ? AdvertisedHost.findLocalMembers(memberList, machine) : addressMatches;
+        List<Member> candidates =
+                addressMatches.isEmpty() ? AdvertisedHost.findLocalMembers(memberList, machine) : addressMatches;
         // The flags may be validated on a machine that is not a member.
         return candidates.isEmpty() && joinAddresses.isEmpty()
                 ? memberList.findByName(DEFAULT_NODE_ID).stream().toList()
@@ -214,8 +222,7 @@ final class ClusterFlags {
                         Flag.ADMIN_LISTEN_ADDRESS,
                         "needs a port of its own; " + raftAddress.port() + " is used by --cluster.listen-address");
             }
-            adminPort ^=
-                    1; // InitialMembers rejects equal ports, and validation must continue
+            adminPort ^= 1; // InitialMembers rejects equal ports, and validation must continue
         }
         return new Member(resolveNodeName(host, stored.map(StoredMember::name)), host, raftAddress.port(), adminPort);
     }
@@ -287,7 +294,8 @@ final class ClusterFlags {
             case INTERFACE, UNKNOWN -> false;
             case LOOPBACK -> !Member.isLoopback(host) && !hasOnlyLoopbackPeers(self);
             // Either the node is behind NAT, or --cluster.node-id is wrong and startup must fail.
-            case ELSEWHERE -> values.isSet(Flag.CLUSTER_ADVERTISE_ADDRESS) || AdvertisedHost.matchesHostName(host, machine);
+            case ELSEWHERE ->
+                values.isSet(Flag.CLUSTER_ADVERTISE_ADDRESS) || AdvertisedHost.matchesHostName(host, machine);
         };
         return Optional.of(new ListenAddress(needsAllInterfaces ? ALL_INTERFACES : host, port));
     }
@@ -301,7 +309,8 @@ final class ClusterFlags {
             return false;
         }
         return !joinAddresses.isEmpty()
-                || (values.isSet(Flag.CLUSTER_ADVERTISE_ADDRESS) && machine.locateHost(host) != Machine.Location.UNKNOWN);
+                || (values.isSet(Flag.CLUSTER_ADVERTISE_ADDRESS)
+                        && machine.locateHost(host) != Machine.Location.UNKNOWN);
     }
 
     /**

@@ -18,7 +18,8 @@ record ExternalUrl(Optional<String> base, String path) {
     static final ExternalUrl NONE = new ExternalUrl(Optional.empty(), "");
 
     /** Splits a URL into origin and path. Adapted from RFC 3986, appendix B. */
-    private static final Pattern URL_COMPONENTS = Pattern.compile("(?<origin>([^:/?#]*:)?(//[^/?#]*)?)(?<path>[^?#]*).*");
+    private static final Pattern URL_COMPONENTS =
+            Pattern.compile("(?<origin>([^:/?#]*:)?(//[^/?#]*)?)(?<path>[^?#]*).*");
 
     private static final Pattern VALID_ORIGIN =
             Pattern.compile("(?i)([a-z][a-z\\d+.-]*:)?(//(\\[[\\w:.%-]+]|[^\\s:\\[{}|^`\\\\]*)(:\\d*)?)?");

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Splits a line of a flags file into arguments. Unlike in a shell, a value may contain spaces and backslashes without quotes. */
+/**
+ * Splits a line of a flags file into arguments. Unlike in a shell, a value may contain spaces and backslashes without
+ * quotes.
+ */
 final class FlagsLine {
     /**
      * Matches the start of the next argument on a line, including a misspelled flag so that it gets reported. Every

@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The settings of the node that runs as a systemd service on this machine, from which CLI commands take their defaults. */
+/**
+ * The settings of the node that runs as a systemd service on this machine, from which CLI commands take their defaults.
+ */
 public record LocalService(List<String> arguments, Map<String, String> environment, Machine machine) {
     /**
      * The environment variable that names the service's flags file. The package launcher sets it, and also exports the

@@ -117,7 +117,8 @@ public record NodeConfig(
      * @param self this node's name and advertised addresses
      * @param initialMembers the members of a new cluster, including {@code self}
      * @param isStandalone true if the flags specify neither a member list nor a cluster to join
-     * @param joinAddresses the admin addresses ({@code host:port}) of the cluster to join, or empty if the node is not joining
+     * @param joinAddresses the admin addresses ({@code host:port}) of the cluster to join, or empty if the node is not
+     *     joining
      * @param listenAddress the listen address for Raft traffic
      * @param adminListenAddress the listen address for the admin API, used by operators and other nodes
      * @param tls the TLS files for connections between nodes, or empty if TLS is disabled

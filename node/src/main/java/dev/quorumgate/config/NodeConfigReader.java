@@ -100,7 +100,9 @@ public final class NodeConfigReader {
         NodeConfig.Web web = readWebConfig();
         Optional<Path> pushgatewayFile =
                 readOptionalPath(Flag.PERSISTENCE_FILE).filter(file -> !DefaultStorage.disablesPersistence(file));
-        Path storage = values.isSet(Flag.STORAGE_PATH) ? readStoragePath() : DefaultStorage.resolve(environment, pushgatewayFile);
+        Path storage = values.isSet(Flag.STORAGE_PATH)
+                ? readStoragePath()
+                : DefaultStorage.resolve(environment, pushgatewayFile);
         NodeConfig.Cluster cluster = readClusterConfig(storage);
         return new NodeConfig(
                 web,
@@ -159,7 +161,8 @@ public final class NodeConfigReader {
                         .toList());
     }
 
-    private List<String> collectWarnings(List<String> environmentWarnings, NodeConfig.Web web, NodeConfig.Cluster cluster) {
+    private List<String> collectWarnings(
+            List<String> environmentWarnings, NodeConfig.Web web, NodeConfig.Cluster cluster) {
         List<String> warnings = new ArrayList<>(environmentWarnings);
         if (values.isSet(Flag.PERSISTENCE_INTERVAL)) {
             warnings.add(Flag.PERSISTENCE_INTERVAL + " has no effect: every push is on disk before it is acknowledged");
@@ -254,8 +257,10 @@ public final class NodeConfigReader {
     private String readPersistenceInterval() {
         String text = values.get(Flag.PERSISTENCE_INTERVAL);
         Optional<String> normalized = Quantities.parseDuration(text.replaceFirst("^[+-]", ""))
-                .map(duration -> (text.startsWith("-") && !duration.isZero() ? "-" : "") + Quantities.formatGoDuration(duration));
-        return valueOrRecordError(Flag.PERSISTENCE_INTERVAL, "a duration such as 500ms, 15s or 1m30s", normalized, text);
+                .map(duration -> (text.startsWith("-") && !duration.isZero() ? "-" : "")
+                        + Quantities.formatGoDuration(duration));
+        return valueOrRecordError(
+                Flag.PERSISTENCE_INTERVAL, "a duration such as 500ms, 15s or 1m30s", normalized, text);
     }
 
     private List<AddressRange> readTrustedProxies() {
@@ -279,7 +284,8 @@ public final class NodeConfigReader {
         } catch (PatternSyntaxException e) {
             errors.add(
                     Flag.WEB_CORS_ORIGIN,
-                    "'" + text + "' is not a valid RE2 regular expression: " + e.getDescription() + "; " + ORIGIN_SYNTAX_HINT);
+                    "'" + text + "' is not a valid RE2 regular expression: " + e.getDescription() + "; "
+                            + ORIGIN_SYNTAX_HINT);
             return Optional.empty();
         }
     }
@@ -309,7 +315,8 @@ public final class NodeConfigReader {
                 "a duration such as 30m, 6h or 1d, from 1s to 365d",
                 Quantities.parseDuration(values.get(Flag.BACKUP_INTERVAL)));
         int keepCount = (int) readLong(Flag.BACKUP_KEEP, 1, 10_000);
-        return readOptionalPath(Flag.BACKUP_PATH).map(directory -> new NodeConfig.Backups(directory, interval, keepCount));
+        return readOptionalPath(Flag.BACKUP_PATH)
+                .map(directory -> new NodeConfig.Backups(directory, interval, keepCount));
     }
 
     private NodeConfig.Cluster readClusterConfig(Path storage) {
@@ -373,7 +380,11 @@ public final class NodeConfigReader {
     private boolean readBoolean(Flag flag) {
         String text = values.get(flag).toLowerCase(Locale.ROOT);
         boolean isTrue = TRUE_VALUES.contains(text);
-        return valueOrRecordError(flag, "true or false", isTrue || FALSE_VALUES.contains(text) ? Optional.of(isTrue) : Optional.empty(), false);
+        return valueOrRecordError(
+                flag,
+                "true or false",
+                isTrue || FALSE_VALUES.contains(text) ? Optional.of(isTrue) : Optional.empty(),
+                false);
     }
 
     private Duration readDuration(Flag flag, Duration min, Duration max) {
@@ -409,7 +420,8 @@ public final class NodeConfigReader {
     }
 
     private <T extends Comparable<T>> T validateRange(T min, T max, Flag flag, String expected, Optional<T> value) {
-        return valueOrRecordError(flag, expected, value.filter(parsed -> parsed.compareTo(min) >= 0 && parsed.compareTo(max) <= 0), min);
+        return valueOrRecordError(
+                flag, expected, value.filter(parsed -> parsed.compareTo(min) >= 0 && parsed.compareTo(max) <= 0), min);
     }
 
     /**

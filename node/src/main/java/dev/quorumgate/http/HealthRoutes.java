@@ -76,7 +76,8 @@ final class HealthRoutes {
         if (notReadyReason.isPresent()) {
             respond(ctx, notReadyReason);
         } else {
-            ctx.future(() -> extraCheck.get().thenAcceptAsync(result -> respond(ctx, result), Requests.threadPool(ctx)));
+            ctx.future(
+                    () -> extraCheck.get().thenAcceptAsync(result -> respond(ctx, result), Requests.threadPool(ctx)));
         }
     }
 
@@ -91,8 +92,8 @@ final class HealthRoutes {
         return read.thenApply(view -> Optional.<String>empty())
                 .completeOnTimeout(READ_TIMED_OUT, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> Optional.of(describeFailure(failure)))
-                .thenApply(
-                        reason -> reason.equals(READ_TIMED_OUT) && hasRecentConfirmedRead() ? Optional.<String>empty() : reason);
+                .thenApply(reason ->
+                        reason.equals(READ_TIMED_OUT) && hasRecentConfirmedRead() ? Optional.<String>empty() : reason);
     }
 
     /**
@@ -103,7 +104,9 @@ final class HealthRoutes {
         return latestRead
                 .filter(read -> System.nanoTime() - read.startNanos
                         <= TimeUnit.MILLISECONDS.toNanos(TIMEOUT_MILLIS)
-                                + Math.min(2 * read.durationNanos, TimeUnit.MILLISECONDS.toNanos(SLOW_READ_GRACE_MILLIS_MAX)))
+                                + Math.min(
+                                        2 * read.durationNanos,
+                                        TimeUnit.MILLISECONDS.toNanos(SLOW_READ_GRACE_MILLIS_MAX)))
                 .isPresent();
     }
 

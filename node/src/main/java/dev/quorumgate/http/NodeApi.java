@@ -94,7 +94,8 @@ public final class NodeApi {
         this.reads = new LinearizableReads(
                 node.reader(),
                 node.readMemory(),
-                new ResponseLimiter(ServerLimits.API_READS_MAX, ResponseLimiter.DEFAULT_LAG_MAX, "query API responses"));
+                new ResponseLimiter(
+                        ServerLimits.API_READS_MAX, ResponseLimiter.DEFAULT_LAG_MAX, "query API responses"));
         this.membership = new MembershipHeaders(node.nodeName(), node.cluster());
         this.authenticator = new RequestAuthenticator(webConfig::state, node.metrics());
     }
@@ -145,7 +146,8 @@ public final class NodeApi {
     private void registerRequestFilters(JavalinConfig config, Cors cors) {
         CsrfCheck csrf = new CsrfCheck(web);
         AuthHandler auth = new AuthHandler(authenticator, web, limits.bodies());
-        config.jetty.modifyServer(server -> server.insertHandler(new PushQueueHandler(limits, auth::authenticateBeforeRouting)));
+        config.jetty.modifyServer(
+                server -> server.insertHandler(new PushQueueHandler(limits, auth::authenticateBeforeRouting)));
         if (!web.trustedProxies().isEmpty()) {
             config.jetty.modifyHttpConfiguration(http -> http.addCustomizer(new TrustedProxies(web.trustedProxies())));
         }
@@ -240,7 +242,8 @@ public final class NodeApi {
         for (String keyPath : GROUPING_KEY_PATHS) {
             routes.get("/api/v2/groups" + keyPath, groups::serveGroup, HandlerLabel.of("api/v2/group"));
             routes.delete("/api/v2/groups" + keyPath, groups::deleteGroup, HandlerLabel.of("api/v2/group"), SAME_SITE);
-            routes.delete("/api/v2/series" + keyPath, series::deleteSeries, HandlerLabel.of("api/v2/series"), SAME_SITE);
+            routes.delete(
+                    "/api/v2/series" + keyPath, series::deleteSeries, HandlerLabel.of("api/v2/series"), SAME_SITE);
         }
         routes.get("/api/v2/jobs", jobs::listJobs, HandlerLabel.of("api/v2/jobs"));
         routes.post("/api/v2/jobs/retire", jobs::retire, HandlerLabel.of("api/v2/retire"), SAME_SITE);
@@ -262,7 +265,8 @@ public final class NodeApi {
             routes.get("/-/quit", quit::sendMethodNotAllowed, HandlerLabel.of("quit"), ADMIN);
         } else {
             // As in the Pushgateway, the GET route ignores the route prefix.
-            routes.get(NormalizedRequest.OUTSIDE_PREFIX + "/-/quit", quit::sendMethodNotAllowed, HandlerLabel.of("quit"));
+            routes.get(
+                    NormalizedRequest.OUTSIDE_PREFIX + "/-/quit", quit::sendMethodNotAllowed, HandlerLabel.of("quit"));
         }
     }
 

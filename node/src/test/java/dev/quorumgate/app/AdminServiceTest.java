@@ -159,12 +159,14 @@ class AdminServiceTest {
             assertThat(group.getLabelsList()).isEqualTo(labels);
             assertThat(group.getSeries()).isEqualTo(1);
         });
-        assertThat(adminStub().getGroup(GetGroupRequest.newBuilder()
+        assertThat(adminStub()
+                        .getGroup(GetGroupRequest.newBuilder()
                                 .addAllLabels(labels)
                                 .build())
                         .getExposition())
                 .isEqualTo("# TYPE m untyped\nm{instance=\"\",job=\"shown\",zone=\"eu\"} 1\n");
-        assertThat(adminStub().deleteGroups(DeleteGroupsRequest.newBuilder()
+        assertThat(adminStub()
+                        .deleteGroups(DeleteGroupsRequest.newBuilder()
                                 .setSelector("{job=\"shown\"}")
                                 .build())
                         .getGroups())
@@ -190,9 +192,19 @@ class AdminServiceTest {
                             line.contains("many") && (listCommand.startsWith("group") || line.startsWith("- job: ")))
                     .hasSize(1001);
         }
-        assertThat(runCli("group list " + matchAll)).hasSize(102).last().asString().contains("only the first 100 groups");
-        assertThat(runCli("group list --limit=1001 " + matchAll)).last().asString().contains("many999");
-        assertThat(runCli("group delete --dry-run " + matchAll)).last().asString().contains("20 of 1001 groups");
+        assertThat(runCli("group list " + matchAll))
+                .hasSize(102)
+                .last()
+                .asString()
+                .contains("only the first 100 groups");
+        assertThat(runCli("group list --limit=1001 " + matchAll))
+                .last()
+                .asString()
+                .contains("many999");
+        assertThat(runCli("group delete --dry-run " + matchAll))
+                .last()
+                .asString()
+                .contains("20 of 1001 groups");
         runCli("group delete --yes " + matchAll);
     }
 
@@ -266,13 +278,14 @@ class AdminServiceTest {
 
     @Test
     void rejectionsIncludeMessageAndStructuredDetails() {
-        assertThatThrownBy(() -> adminStub().wipe(
-                                WipeRequest.newBuilder().setClusterId("another").build()))
+        assertThatThrownBy(() -> adminStub()
+                        .wipe(WipeRequest.newBuilder().setClusterId("another").build()))
                 .isInstanceOfSatisfying(StatusRuntimeException.class, failure -> {
                     assertThat(failure.getStatus().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
                     assertThat(unpackRefusal(failure).getInstead()).contains("quorumgate status");
                 });
-        assertThatThrownBy(() -> adminStub().removeMember(
+        assertThatThrownBy(() -> adminStub()
+                        .removeMember(
                                 RemoveMemberRequest.newBuilder().setName("n1").build()))
                 .isInstanceOfSatisfying(StatusRuntimeException.class, failure -> {
                     assertThat(unpackRefusal(failure).getMayBeForced()).isFalse();
@@ -288,9 +301,10 @@ class AdminServiceTest {
         assertThat(statusCodeOf(() -> listGroups("{job="))).isEqualTo(Status.Code.INVALID_ARGUMENT);
         assertThat(statusCodeOf(() -> push(List.of(label("zone", "eu")), "m 1\n", false)))
                 .isEqualTo(Status.Code.INVALID_ARGUMENT);
-        assertThat(statusCodeOf(() -> adminStub().getGroup(GetGroupRequest.newBuilder()
-                        .addLabels(label("job", "nobody"))
-                        .build())))
+        assertThat(statusCodeOf(() -> adminStub()
+                        .getGroup(GetGroupRequest.newBuilder()
+                                .addLabels(label("job", "nobody"))
+                                .build())))
                 .isEqualTo(Status.Code.NOT_FOUND);
         assertThat(push(List.of(label("job", "a")), "m{ 1\n", false).getStatus())
                 .isEqualTo(400);
@@ -318,7 +332,8 @@ class AdminServiceTest {
     @Test
     void rejectsMalformedPeerId() {
         IsMemberRequest malformed = IsMemberRequest.newBuilder()
-                .setClusterId(adminStub().status(StatusRequest.getDefaultInstance()).getClusterId())
+                .setClusterId(
+                        adminStub().status(StatusRequest.getDefaultInstance()).getClusterId())
                 .setPeerId("n2~")
                 .build();
 
@@ -336,17 +351,19 @@ class AdminServiceTest {
 
     private static List<GroupSummary> listGroups(String selector) {
         List<GroupSummary> groups = new ArrayList<>();
-        adminStub().listGroups(ListGroupsRequest.newBuilder().setSelector(selector).build())
+        adminStub()
+                .listGroups(ListGroupsRequest.newBuilder().setSelector(selector).build())
                 .forEachRemaining(groups::add);
         return groups;
     }
 
     private static PushReply push(List<Label> labels, String body, boolean isDryRun) {
-        return adminStub().push(PushRequest.newBuilder()
-                .addAllLabels(labels)
-                .setBody(ByteString.copyFromUtf8(body))
-                .setDryRun(isDryRun)
-                .build());
+        return adminStub()
+                .push(PushRequest.newBuilder()
+                        .addAllLabels(labels)
+                        .setBody(ByteString.copyFromUtf8(body))
+                        .setDryRun(isDryRun)
+                        .build());
     }
 
     private static Label label(String name, String value) {

@@ -60,7 +60,9 @@ class JobCommandTest {
         assertThat(scene.fetchJob("backup").toString()).doesNotContain("\"checks\"", "\"output\"");
 
         server.applyRules("rules: [{match: 'job=\"backup\"', expected_every: 1h}]");
-        assertThat(scene.getJson("jobs?job=backup").at("/jobs/0/checks/0/schedule").toString())
+        assertThat(scene.getJson("jobs?job=backup")
+                        .at("/jobs/0/checks/0/schedule")
+                        .toString())
                 .contains("\"rule\":1,\"grace_origin\":\"default\"");
     }
 

@@ -39,7 +39,8 @@ class ListeningSocketsTest {
         Files.createSymbolicLink(process.resolve("net"), SELF.resolve("net"));
         try (ServerSocketChannel channel =
                 ServerSocketChannel.open(StandardProtocolFamily.INET).bind(new InetSocketAddress(bound, 0))) {
-            ListenAddress address = new ListenAddress(requested, channel.socket().getLocalPort());
+            ListenAddress address =
+                    new ListenAddress(requested, channel.socket().getLocalPort());
 
             assertThat(ListeningSockets.read(process).orElseThrow().mayConflictWith(address))
                     .isEqualTo(blocks);
@@ -59,7 +60,8 @@ class ListeningSocketsTest {
 
         ListeningSockets sockets = ListeningSockets.read(process).orElseThrow();
 
-        assertThat(sockets.mayConflictWith(new ListenAddress("127.0.0.1", 9091))).isFalse();
+        assertThat(sockets.mayConflictWith(new ListenAddress("127.0.0.1", 9091)))
+                .isFalse();
         assertThat(sockets.mayConflictWith(new ListenAddress("", 9091))).isTrue();
         assertThat(sockets.mayConflictWith(new ListenAddress("", 9092))).isFalse();
     }

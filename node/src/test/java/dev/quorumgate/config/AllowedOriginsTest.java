@@ -34,7 +34,8 @@ class AllowedOriginsTest {
             null                                  ; null                      ; true  ; false
             https://.*                            ; null                      ; false ; false
             """)
-    void distinguishesPatternMatchesFromLiteralOrigins(String pattern, String origin, boolean isAllowed, boolean isListed) {
+    void distinguishesPatternMatchesFromLiteralOrigins(
+            String pattern, String origin, boolean isAllowed, boolean isListed) {
         AllowedOrigins origins = AllowedOrigins.parse(pattern);
 
         assertThat(origins.allows(origin)).as("allowed").isEqualTo(isAllowed);

@@ -92,8 +92,8 @@ class ClusterFlagsTest {
             DNS    | advertise-address=host2:9191                        | n1=host2:9191:9192          | host2:9191 host2:9192
             DEBIAN | tls-dir=tls                                         | n1=127.0.0.1:9191:9192      | 127.0.0.1:9191 127.0.0.1:9192
             """)
-    void derivesListenAddressesThatPeersCanReach(FakeMachine machine, String flags, String member, String listenAddresses)
-            throws Exception {
+    void derivesListenAddressesThatPeersCanReach(
+            FakeMachine machine, String flags, String member, String listenAddresses) throws Exception {
         NodeConfig config = readConfig(machine, flags);
 
         assertThat(config.cluster().self().toShortString()).isEqualTo(member);
@@ -142,16 +142,19 @@ class ClusterFlagsTest {
     @Test
     void existingNodeKeepsNameWhenJoinFlagIsAdded() throws Exception {
         try (DataDirectory directory = DataDirectory.open(storage)) {
-            directory.writeIdentity(
-                    DataDirectory.Identity.forBootstrap("n1", "cluster", "folder", "").asActiveMember());
+            directory.writeIdentity(DataDirectory.Identity.forBootstrap("n1", "cluster", "folder", "")
+                    .asActiveMember());
         }
 
-        assertThat(readConfig(FakeMachine.DEBIAN, "join=host1").cluster().self()).hasToString("n1=host2:9191:9192");
+        assertThat(readConfig(FakeMachine.DEBIAN, "join=host1").cluster().self())
+                .hasToString("n1=host2:9191:9192");
     }
 
     @Test
     void tlsDirProvidesDefaultsForUnsetTlsFiles() throws Exception {
-        assertThat(readConfig(FakeMachine.DNS, "tls-dir=tls tls-ca-file=all.pem").cluster().adminTls())
+        assertThat(readConfig(FakeMachine.DNS, "tls-dir=tls tls-ca-file=all.pem")
+                        .cluster()
+                        .adminTls())
                 .contains(new NodeConfig.TlsFiles(Path.of("tls/tls.crt"), Path.of("tls/tls.key"), Path.of("all.pem")));
     }
 

@@ -11,7 +11,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class EnvironmentCheckTest {
     @Test
     void warnsAboutIgnoredFlagsInArgsVariableWithoutLeakingValues() throws InvalidConfigException {
-        assertThat(warningsForArgsVariable("--web.config.file secret.yml\n'--web.external-url=http://u:secret@x' --log.level=warn"))
+        assertThat(warningsForArgsVariable(
+                        "--web.config.file secret.yml\n'--web.external-url=http://u:secret@x' --log.level=warn"))
                 .singleElement()
                 .asString()
                 .contains(

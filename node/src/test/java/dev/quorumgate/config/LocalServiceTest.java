@@ -45,7 +45,8 @@ class LocalServiceTest {
 
         assertThat(serviceWithFlags("", variables).tlsFiles())
                 .contains(new NodeConfig.TlsFiles(certificate, key, Path.of("/etc/tls/ca.crt")));
-        assertThat(serviceWithFlags("--admin.tls-cert-file=/a --admin.tls-key-file=/b --admin.tls-ca-file=/c", variables)
+        assertThat(serviceWithFlags(
+                                "--admin.tls-cert-file=/a --admin.tls-key-file=/b --admin.tls-ca-file=/c", variables)
                         .tlsFiles())
                 .contains(new NodeConfig.TlsFiles(certificate, key, Path.of("/c")));
     }

@@ -212,7 +212,8 @@ class NodeConfigReaderTest {
      */
     @Test
     void rejectsEmptyTlsFileNames() {
-        assertThatThrownBy(() -> readConfig("--cluster.tls-cert-file=", "--cluster.tls-key-file=", "--cluster.tls-ca-file="))
+        assertThatThrownBy(() ->
+                        readConfig("--cluster.tls-cert-file=", "--cluster.tls-key-file=", "--cluster.tls-ca-file="))
                 .hasMessageContaining("--cluster.tls-cert-file: also required");
     }
 
@@ -330,7 +331,8 @@ class NodeConfigReaderTest {
                 "'' | pg/ | /pg",
                 "http://x | /a/b | /a/b",
             })
-    void derivesRoutePrefixLikePushgateway(String externalUrl, String prefix, String expected) throws InvalidConfigException {
+    void derivesRoutePrefixLikePushgateway(String externalUrl, String prefix, String expected)
+            throws InvalidConfigException {
         NodeConfig config = readConfig("--web.external-url=" + externalUrl, "--web.route-prefix=" + prefix);
 
         assertThat(config.web().routePrefix()).isEqualTo(expected);
@@ -365,7 +367,8 @@ class NodeConfigReaderTest {
 
     @Test
     void devNullMeansNoPersistenceFile() throws InvalidConfigException {
-        assertThat(readConfig("--persistence.file=/dev/null").storage()).isEqualTo(readConfig().storage());
+        assertThat(readConfig("--persistence.file=/dev/null").storage())
+                .isEqualTo(readConfig().storage());
     }
 
     @Test
@@ -411,7 +414,8 @@ class NodeConfigReaderTest {
                 "--log.access -- | true",
             })
     void acceptsAllBooleanFlagForms(String arguments, boolean access) throws InvalidConfigException {
-        assertThat(readConfig(arguments.split(" ", -1)).log().accessLogEnabled()).isEqualTo(access);
+        assertThat(readConfig(arguments.split(" ", -1)).log().accessLogEnabled())
+                .isEqualTo(access);
     }
 
     @Test
@@ -477,7 +481,9 @@ class NodeConfigReaderTest {
 
     @Test
     void fullFlagListIncludesExplicitAndDefaultValues() throws InvalidConfigException {
-        assertThat(readConfig("--limit.groups=5", "--storage.path=/s").displayFlags().valuesByName())
+        assertThat(readConfig("--limit.groups=5", "--storage.path=/s")
+                        .displayFlags()
+                        .valuesByName())
                 .containsEntry("limit.groups", "5")
                 .containsEntry("storage.path", "/s")
                 .containsEntry("push.timeout", "6s")
@@ -500,7 +506,8 @@ class NodeConfigReaderTest {
         Map<String, String> environment = Map.of("QUORUMGATE_DEFAULT_STORAGE_PATH", defaultPath.toString());
         String flag = "--persistence.file=" + temp.resolve("pg.data");
 
-        assertThat(NodeConfigReader.read(List.of("--persistence.file="), environment).storage())
+        assertThat(NodeConfigReader.read(List.of("--persistence.file="), environment)
+                        .storage())
                 .isEqualTo(defaultPath);
         assertThat(NodeConfigReader.read(List.of(flag), environment).storage()).isEqualTo(siblingPath);
         assertThat(NodeConfigReader.read(List.of(flag), environment).warnings()).isEmpty();
@@ -574,7 +581,8 @@ class NodeConfigReaderTest {
 
     @Test
     void stripsPasswordFromExternalUrl() throws InvalidConfigException {
-        assertThat(readConfig("--web.external-url=https://ops:hunter2@example.org/pg").toString())
+        assertThat(readConfig("--web.external-url=https://ops:hunter2@example.org/pg")
+                        .toString())
                 .contains("https://example.org/pg")
                 .doesNotContain("hunter2");
     }

@@ -71,7 +71,8 @@ public final class JobFixture implements AutoCloseable {
                 .getDataPointsBuilder(0)
                 .setStartTimeUnixNano(0)
                 .setTimeUnixNano(ChronoUnit.NANOS.between(Instant.EPOCH, time));
-        atTime(time).request(
+        atTime(time)
+                .request(
                         "POST",
                         "/v1/metrics",
                         TestExports.request(TestExports.resource(resource, gauge))
@@ -119,7 +120,8 @@ public final class JobFixture implements AutoCloseable {
         commandLine.addAll(List.of("--endpoints=localhost:" + adminPort, "--timeout=120s", "--no-color"));
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        return new CliResult(Cli.run(commandLine, new PrintWriter(out), new PrintWriter(err)), out.toString(), err.toString());
+        return new CliResult(
+                Cli.run(commandLine, new PrintWriter(out), new PrintWriter(err)), out.toString(), err.toString());
     }
 
     /** Returns the name and state of each job, followed by the failure cause and reason if the job is failing. */

@@ -26,7 +26,8 @@ class MembershipHeadersTest extends SharedServer {
         assertThat(server.get("/metrics").text()).doesNotContain("stray");
         for (String check : List.of("/-/ready", "/-/healthy?scope=process")) {
             assertThat(server.request("GET", check, "", EXPECT_MEMBER).status()).isEqualTo(503);
-            assertThat(server.request("GET", check, "", "Quorumgate-Expect: any").status())
+            assertThat(server.request("GET", check, "", "Quorumgate-Expect: any")
+                            .status())
                     .isEqualTo(200);
         }
     }

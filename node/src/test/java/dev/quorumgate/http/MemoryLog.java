@@ -109,8 +109,9 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
 
     /** Returns the number of pending commands that their callers have abandoned. */
     public synchronized int abandonedCount() {
-        return (int)
-                pendingWantedChecks.stream().filter(wanted -> !wanted.getAsBoolean()).count();
+        return (int) pendingWantedChecks.stream()
+                .filter(wanted -> !wanted.getAsBoolean())
+                .count();
     }
 
     /** Makes subsequent commands fail with the given exception. */

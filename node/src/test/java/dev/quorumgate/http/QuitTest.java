@@ -33,7 +33,8 @@ class QuitTest extends SharedServer {
             assertThat(reply.status()).isEqualTo(200);
             assertThat(reply.header("Content-Type")).isEqualTo("text/plain; charset=utf-8");
             assertThat(reply.text()).isEqualTo("Requesting termination... Goodbye!");
-            await().untilAsserted(() -> assertThat(stoppable.quitRequests).hasValue(1)); // the response may arrive first
+            await().untilAsserted(
+                            () -> assertThat(stoppable.quitRequests).hasValue(1)); // the response may arrive first
         }
     }
 
@@ -57,7 +58,8 @@ class QuitTest extends SharedServer {
                 "/pg | POST    | /pg/-/quit | 403",
                 "/pg | OPTIONS | /pg/-/quit | 200 OPTIONS, POST, PUT",
             })
-    void handlesMethodsAndRoutePrefixLikePushgateway(String prefix, String method, String path, String expected) throws IOException {
+    void handlesMethodsAndRoutePrefixLikePushgateway(String prefix, String method, String path, String expected)
+            throws IOException {
         try (TestServer prefixed = TestServer.builder().routePrefix(prefix).start()) {
             Reply reply = prefixed.request(method, path, "");
 

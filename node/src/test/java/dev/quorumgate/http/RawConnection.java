@@ -169,7 +169,9 @@ public final class RawConnection implements Closeable {
         }
         Reply head = new Reply(statusLine, List.copyOf(headers), new byte[0]);
         boolean interim = head.status() < 200;
-        return hasBody && !interim && head.status() != 304 ? new Reply(statusLine, head.headers(), readBody(head)) : head;
+        return hasBody && !interim && head.status() != 304
+                ? new Reply(statusLine, head.headers(), readBody(head))
+                : head;
     }
 
     private byte[] readBody(Reply head) throws IOException {

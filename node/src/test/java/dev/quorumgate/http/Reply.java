@@ -67,8 +67,8 @@ public final class Reply {
     @Override
     public String toString() {
         StringBuilder builder = new StringBuilder(statusLine);
-        headers.forEach(
-                header -> builder.append('\n').append(header.name()).append(": ").append(header.value()));
+        headers.forEach(header ->
+                builder.append('\n').append(header.name()).append(": ").append(header.value()));
         return builder.append("\n\n").append(text()).toString();
     }
 }

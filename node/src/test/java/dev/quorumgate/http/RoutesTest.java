@@ -130,8 +130,10 @@ class RoutesTest extends SharedServer {
 
         try (RawConnection connection = server.connect()) {
             for (String path : List.of("/metrics", "/-/healthy", "/", "/nope")) {
-                Reply head = connection.send(RawConnection.requestHead("HEAD", path)).receiveHeadResponse();
-                Reply get = connection.send(RawConnection.requestHead("GET", path)).receive();
+                Reply head =
+                        connection.send(RawConnection.requestHead("HEAD", path)).receiveHeadResponse();
+                Reply get =
+                        connection.send(RawConnection.requestHead("GET", path)).receive();
                 assertThat(head.statusLine()).isEqualTo(get.statusLine());
                 assertThat(head.header("Content-Type")).isEqualTo(get.header("Content-Type"));
                 assertThat(head.header("Content-Length")).as(path).isEqualTo(get.header("Content-Length"));
@@ -150,7 +152,8 @@ class RoutesTest extends SharedServer {
 
     @Test
     void telemetryPathAppliesToScrapesButNotPushes() throws IOException {
-        try (TestServer customServer = TestServer.builder().telemetryPath("/telemetry").start()) {
+        try (TestServer customServer =
+                TestServer.builder().telemetryPath("/telemetry").start()) {
             assertThat(customServer.get("/telemetry").status()).isEqualTo(200);
             assertThat(customServer.get("/telemetry/").header("Location")).isEqualTo("/telemetry");
             assertThat(customServer.get("/metrics").status()).isEqualTo(404);
@@ -205,8 +208,10 @@ class RoutesTest extends SharedServer {
                 "''           | ''   | http://test",
             })
     void linksUseExternalUrl(String externalUrl, String prefix, String base) throws IOException {
-        try (TestServer proxied =
-                TestServer.builder().externalUrl(externalUrl).routePrefix(prefix).start()) {
+        try (TestServer proxied = TestServer.builder()
+                .externalUrl(externalUrl)
+                .routePrefix(prefix)
+                .start()) {
             assertThat(proxied.get(prefix + "/").text()).contains("@- " + base + "/metrics/job/some_job<");
         }
     }

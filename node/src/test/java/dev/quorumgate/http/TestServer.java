@@ -177,14 +177,16 @@ public final class TestServer implements AutoCloseable {
                         headers,
                         bodies,
                         builder.scrapes,
-                        new ServerLimits.Connections(10_000, builder.keepAliveConnectionsMax, 12 << 10, builder.idleTimeout)));
+                        new ServerLimits.Connections(
+                                10_000, builder.keepAliveConnectionsMax, 12 << 10, builder.idleTimeout)));
         server = api.serve();
     }
 
     /** Returns {@link #view}, with the refused pushes added to this node's report if the report is present. */
     private ClusterView collectClusterView() {
         Map<NodeId, NodeReport> reports = new TreeMap<>(view.reports());
-        reports.computeIfPresent(report.self().id(), (id, localReport) -> localReport.withRefusedPushes(refusals.entries()));
+        reports.computeIfPresent(
+                report.self().id(), (id, localReport) -> localReport.withRefusedPushes(refusals.entries()));
         return new ClusterView(view.configuration(), reports, view.unreachable());
     }
 
@@ -465,7 +467,8 @@ public final class TestServer implements AutoCloseable {
         }
     }
 
-    private static Reply request(RawConnection connection, String method, String target, byte[] body, List<String> headers)
+    private static Reply request(
+            RawConnection connection, String method, String target, byte[] body, List<String> headers)
             throws IOException {
         connection.send(RawConnection.requestHead(method, target, headers.toArray(String[]::new)));
         connection.send(body);

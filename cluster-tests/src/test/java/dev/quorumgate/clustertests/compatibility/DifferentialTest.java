@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.differential.Differential;
+import dev.quorumgate.differential.DifferentialReport;
+import dev.quorumgate.differential.GatewayMode;
 import dev.quorumgate.differential.KnownDifference;
 import dev.quorumgate.differential.KnownDifferences;
-import dev.quorumgate.differential.GatewayMode;
-import dev.quorumgate.differential.DifferentialReport;
 import dev.quorumgate.differential.SequenceRunner;
 import dev.quorumgate.differential.wire.ProtobufFamilies;
 import dev.quorumgate.differential.wire.Request;

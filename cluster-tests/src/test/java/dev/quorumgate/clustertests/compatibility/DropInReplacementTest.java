@@ -1,13 +1,14 @@
 package dev.quorumgate.clustertests.compatibility;
 
-import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.scrapeProtobufSeries;
 import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.pushAllMetricTypes;
 import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.pushedLines;
 import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.requireOk;
-import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.scrapeSamples;
+import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.scrapeProtobufSeries;
 import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.scrapePushTimes;
+import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.scrapeSamples;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -18,7 +19,6 @@ import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -114,7 +114,8 @@ class DropInReplacementTest {
     @Test
     void importsPersistenceFileWithCli(TestRun run) throws Exception {
         Path file = run.directory("volume").resolve("pg.data");
-        writePersistenceFile(run, file, "/job/c", "m 1\n", "/job/a", "m 1\n", "/job/b", "m 1\n", "/job/bad", "quorumgate_x 1\n");
+        writePersistenceFile(
+                run, file, "/job/c", "m 1\n", "/job/a", "m 1\n", "/job/b", "m 1\n", "/job/bad", "quorumgate_x 1\n");
         TestCluster cluster = run.cluster().nodes(1).start();
         Gateway gateway = cluster.leader().gateway();
         Cli cli = cluster.cli();
@@ -136,7 +137,8 @@ class DropInReplacementTest {
 
         byte[] content = Files.readAllBytes(file);
         Path truncated = Files.write(file.resolveSibling("cut"), Arrays.copyOf(content, content.length - 1));
-        assertThat(cli.run("import", truncated.toString(), "--undo-deletions").err()).contains("is truncated");
+        assertThat(cli.run("import", truncated.toString(), "--undo-deletions").err())
+                .contains("is truncated");
         assertThat(scrapeSamples(gateway)).hasSize(2);
         cli.runChecked("import", file.toString(), "--match=job=\"a\"", "--undo-deletions");
         assertThat(scrapeSamples(gateway)).contains(sample("a", 1));
@@ -152,7 +154,8 @@ class DropInReplacementTest {
         process.stop();
     }
 
-    private static NodeProcess startPushgateway(TestRun run, Path program, Path file, NodeAddress address) throws Exception {
+    private static NodeProcess startPushgateway(TestRun run, Path program, Path file, NodeAddress address)
+            throws Exception {
         NodeProcess process = run.newProcess(
                 "pushgateway-" + file.getFileName(),
                 List.of(program.toString(), "--persistence.file=" + file, "--web.listen-address=" + address.http()));

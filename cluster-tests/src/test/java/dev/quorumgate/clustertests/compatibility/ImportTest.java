@@ -4,25 +4,25 @@ import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.PROTO
 import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.UTF_8_NAMES;
 import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.UTF_8_TEXT;
 import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.encodeDelimited;
-import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.scrapeProtobufSeries;
 import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.nativeHistogram;
 import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.pushAllMetricTypes;
 import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.pushUtf8Names;
 import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.pushedLines;
 import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.requireOk;
-import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.scrapeSamples;
+import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.scrapeProtobufSeries;
 import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.scrapePushTimes;
+import static dev.quorumgate.clustertests.compatibility.PushgatewayContent.scrapeSamples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Pushgateway;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +62,9 @@ public class ImportTest {
                         .filter(line -> !line.contains("never"))
                         .toList())
                 .anyMatch(line -> line.startsWith("push_time_seconds{in=\"it\",instance=\"\",job=\"nothing\"}"));
-        assertThat(scrapeProtobufSeries(quorumgate)).isEqualTo(scrapeProtobufSeries(pushgateway)).hasSizeGreaterThan(7);
+        assertThat(scrapeProtobufSeries(quorumgate))
+                .isEqualTo(scrapeProtobufSeries(pushgateway))
+                .hasSizeGreaterThan(7);
 
         assertThat(cluster.cli().runChecked("import", pushgateway.url()).out())
                 .containsPattern("stored +0 groups")
@@ -186,7 +188,8 @@ public class ImportTest {
 
         assertThat(cli.run("import", pushgateway.url() + "/nowhere"))
                 .satisfies(result -> assertFailsWith(result, 1, "returns 404", "the URL of a Pushgateway"));
-        assertThat(cli.run("import", "http://127.0.0.1:9")).satisfies(result -> assertFailsWith(result, 4, "http://127.0.0.1:9"));
+        assertThat(cli.run("import", "http://127.0.0.1:9"))
+                .satisfies(result -> assertFailsWith(result, 4, "http://127.0.0.1:9"));
         assertThat(cli.run("import", "127.0.0.1:9091"))
                 .satisfies(result -> assertFailsWith(result, 2, "expected http://HOST:PORT"));
         assertThat(cli.run("import", pushgateway.url(), "--match", "job"))

@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.compatibility;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -10,7 +11,6 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.programs.Prometheus.Sample;
@@ -107,12 +107,15 @@ class PrometheusTest {
         assertThat(prometheus.queryValue(COUNTER)).isEqualTo((double) pusher.lastAckedValue());
         assertThat(prometheus.queryValue("resets(" + COUNTER + "[1h])")).isZero();
         assertThat(prometheus.queryValue("resets(push_time_seconds[1h])")).isZero();
-        assertThat(prometheus.queryValue("changes(" + COUNTER + "[1h])")).isGreaterThan(victims.size() * SCRAPES_EACH_PHASE);
+        assertThat(prometheus.queryValue("changes(" + COUNTER + "[1h])"))
+                .isGreaterThan(victims.size() * SCRAPES_EACH_PHASE);
         List<Sample> upSamples = prometheus.queryHistory("up").get(0).samples();
         long failedScrapes = upSamples.stream().filter(up -> up.value() == 0).count();
-        run.logNote(
-                "%d scrapes, %d of them failed while %d nodes were killed".formatted(upSamples.size(), failedScrapes, victims.size()));
-        assertThat(failedScrapes).as("scrapes that failed").isLessThanOrEqualTo((long) victims.size() * SCRAPES_LOST_PER_KILL);
+        run.logNote("%d scrapes, %d of them failed while %d nodes were killed"
+                .formatted(upSamples.size(), failedScrapes, victims.size()));
+        assertThat(failedScrapes)
+                .as("scrapes that failed")
+                .isLessThanOrEqualTo((long) victims.size() * SCRAPES_LOST_PER_KILL);
         Series counter = prometheus.queryHistory(COUNTER).get(0);
         assertThat(counter.labels()).isEqualTo(Map.of("__name__", COUNTER, "job", "batch"));
         assertThat(counter.samples().stream().map(Sample::millis))
@@ -258,7 +261,9 @@ class PrometheusTest {
         }
 
         synchronized long lastAckedValue() {
-            return valuesByAckMillis.isEmpty() ? 0 : valuesByAckMillis.lastEntry().getValue();
+            return valuesByAckMillis.isEmpty()
+                    ? 0
+                    : valuesByAckMillis.lastEntry().getValue();
         }
 
         /**

@@ -76,7 +76,8 @@ class PushingPageTest {
 
     private static List<String> readCronJobCommand() throws IOException {
         Gson gson = new Gson();
-        JsonObject section = gson.toJsonTree(new Yaml().load(readExample("yaml"))).getAsJsonObject();
+        JsonObject section =
+                gson.toJsonTree(new Yaml().load(readExample("yaml"))).getAsJsonObject();
         for (String key : List.of("spec", "jobTemplate", "spec", "template", "spec")) {
             section = section.getAsJsonObject(key);
         }

@@ -56,7 +56,8 @@ class RealClientsTest {
     @BeforeAll
     static void startCluster(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();
-        pushTarget = ClientSettings.ofPlainHttp(cluster.followers().get(0).gateway().url());
+        pushTarget =
+                ClientSettings.ofPlainHttp(cluster.followers().get(0).gateway().url());
         scrapeTarget = cluster.followers().get(1).gateway();
     }
 
@@ -135,8 +136,8 @@ class RealClientsTest {
 
     @Test
     void parseErrorSuggestsCurlDataBinaryOption() throws Exception {
-        Shell.Result result =
-                ClientTools.runShell(pushTarget, "curl -sS -w '%{http_code}' -d '# TYPE m gaugem 1' $URL/metrics/job/wrong");
+        Shell.Result result = ClientTools.runShell(
+                pushTarget, "curl -sS -w '%{http_code}' -d '# TYPE m gaugem 1' $URL/metrics/job/wrong");
 
         assertThat(result.output())
                 .startsWith("text format parsing error in line 1: unexpected end of input stream\n")

@@ -179,7 +179,9 @@ class SameApiAsPushgatewayTest {
 
             quorumgate.pushAdd("/job/changing/zone/eu", body);
 
-            assertThat(fetchMetricsJson(quorumgate)).as("after POST of '%s'", body).isEqualTo(fetchMetricsJson(pushgateway));
+            assertThat(fetchMetricsJson(quorumgate))
+                    .as("after POST of '%s'", body)
+                    .isEqualTo(fetchMetricsJson(pushgateway));
         }
     }
 
@@ -193,7 +195,9 @@ class SameApiAsPushgatewayTest {
 
                 Response response = quorumgate.send(method, "/api/v1" + path, "");
 
-                assertThat(normalizeResponse(response)).as("%s %s", method, path).isEqualTo(normalizeResponse(expected));
+                assertThat(normalizeResponse(response))
+                        .as("%s %s", method, path)
+                        .isEqualTo(normalizeResponse(expected));
             }
         }
     }

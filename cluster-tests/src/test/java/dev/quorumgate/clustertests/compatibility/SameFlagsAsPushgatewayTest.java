@@ -2,13 +2,13 @@ package dev.quorumgate.clustertests.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Pushgateway;
 import java.net.URI;
@@ -85,7 +85,8 @@ class SameFlagsAsPushgatewayTest {
 
     @Test
     void hasEveryFlagExceptDebiansAssetDirectory(TestRun run) throws Exception {
-        String pushgatewayHelp = Shell.runChecked(List.of(ClientTools.fetchProgram("pushgateway").toString(), "--help"));
+        String pushgatewayHelp =
+                Shell.runChecked(List.of(ClientTools.fetchProgram("pushgateway").toString(), "--help"));
         String nodeHelp = Cli.of(run, List.of()).runChecked("serve", "--help").out();
 
         assertThat(Pattern.compile("(web|push|log|persistence)(\\.[\\w-]+)+")

@@ -2,11 +2,11 @@ package dev.quorumgate.clustertests.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.programs.Pushgateway;
@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Goal: Prometheus continues the same series when a cluster replaces a Pushgateway.
  *
- * <p>Method: the same pushes go to both, and a real Prometheus scrapes each, in versions that ask for different formats. The
- * test compares all series with samples, even those from a single scrape.
+ * <p>Method: the same pushes go to both, and a real Prometheus scrapes each, in versions that ask for different
+ * formats. The test compares all series with samples, even those from a single scrape.
  */
 @ClusterTest
 class SameSeriesAsPushgatewayTest {
@@ -91,11 +91,16 @@ class SameSeriesAsPushgatewayTest {
      * Waits until both Prometheus servers have stored the given metric from the latest push, and asserts that they hold
      * the same series.
      */
-    private static void assertSameSeries(Prometheus pushgatewayScraper, Prometheus quorumgateScraper, String latestMetric) {
+    private static void assertSameSeries(
+            Prometheus pushgatewayScraper, Prometheus quorumgateScraper, String latestMetric) {
         for (Prometheus prometheus : List.of(pushgatewayScraper, quorumgateScraper)) {
-            Await.until(latestMetric + " is stored", () -> !prometheus.query(latestMetric).isEmpty());
+            Await.until(
+                    latestMetric + " is stored",
+                    () -> !prometheus.query(latestMetric).isEmpty());
         }
-        assertThat(queryStoredSeries(quorumgateScraper)).isEqualTo(queryStoredSeries(pushgatewayScraper)).hasSizeGreaterThan(12);
+        assertThat(queryStoredSeries(quorumgateScraper))
+                .isEqualTo(queryStoredSeries(pushgatewayScraper))
+                .hasSizeGreaterThan(12);
     }
 
     private static Set<String> queryStoredSeries(Prometheus prometheus) {

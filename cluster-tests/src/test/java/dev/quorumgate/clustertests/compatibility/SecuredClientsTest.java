@@ -2,13 +2,13 @@ package dev.quorumgate.clustertests.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientSettings;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import java.nio.file.Files;
@@ -126,7 +126,8 @@ class SecuredClientsTest {
 
         Shell.Result pushed = client.push(alice);
         assertThat(pushed.succeeded()).as(pushed.output()).isTrue();
-        assertThat(curl("/metrics?collect[]=pushed").output().lines()).anyMatch(line -> line.startsWith(client.seriesPrefix));
+        assertThat(curl("/metrics?collect[]=pushed").output().lines())
+                .anyMatch(line -> line.startsWith(client.seriesPrefix));
     }
 
     private static Shell.Result curl(String path, String... options) throws Exception {

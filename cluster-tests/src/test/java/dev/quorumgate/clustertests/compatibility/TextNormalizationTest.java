@@ -76,7 +76,8 @@ class TextNormalizationTest {
                 arguments("blanks behind each line", toUtf8(CANONICAL.replace("\n", " \t\n"))),
                 arguments("empty lines", toUtf8("\n" + CANONICAL.replace("\n", "\n  \n") + "\n\n")),
                 arguments("a byte order mark", toUtf8("\uFEFF" + windows)),
-                arguments("UTF-16, as > in PowerShell writes it", encode(StandardCharsets.UTF_16LE, "\uFEFF" + windows)),
+                arguments(
+                        "UTF-16, as > in PowerShell writes it", encode(StandardCharsets.UTF_16LE, "\uFEFF" + windows)),
                 arguments("UTF-16, big-endian", encode(StandardCharsets.UTF_16BE, "\uFEFF" + CANONICAL)),
                 arguments("UTF-16 without a mark", encode(StandardCharsets.UTF_16LE, CANONICAL)),
                 arguments(

@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -12,7 +13,6 @@ import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import java.io.IOException;
 import java.net.URI;
@@ -138,7 +138,9 @@ class WebConfigTest {
         writePassword(directory, "BATCH_PASSWORD");
 
         Await.until("the new password is accepted", () -> Shell.run(ping).succeeded());
-        assertThat(Gateway.withTlsAndAuth(url, "batch:BATCH_PASSWORD").scrapePushed().text())
+        assertThat(Gateway.withTlsAndAuth(url, "batch:BATCH_PASSWORD")
+                        .scrapePushed()
+                        .text())
                 .contains("quorumgate_last_run_exit_code{instance=\"\",job=\"backup\"} 3\n");
         assertThat(Gateway.withTlsAndAuth(url, "batch:forgotten").scrapePushed().status())
                 .isEqualTo(401);

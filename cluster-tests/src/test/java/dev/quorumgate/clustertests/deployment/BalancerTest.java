@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -12,7 +13,6 @@ import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.proxy.StubNode;
 import dev.quorumgate.clustertests.harness.shipped.Balancers;
 import dev.quorumgate.clustertests.harness.shipped.Balancers.Balancer;
@@ -92,8 +92,7 @@ class BalancerTest {
         backends.add(0, address);
 
         for (Gateway balancer : List.of(
-                Balancers.startHaProxy(run, "haproxy", backends, "", List.of())
-                        .gateway(),
+                Balancers.startHaProxy(run, "haproxy", backends, "", List.of()).gateway(),
                 Balancers.startNginx(run, "nginx", backends, text -> text))) {
             Await.until("the balancer passes requests on", balancer::isReady);
             for (int i = 0; i < 2 * REPETITIONS; i++) {
@@ -197,8 +196,7 @@ class BalancerTest {
      * Sends a request, and tolerates any status or a closed connection. HAProxy closes a reused connection without a
      * response, so that the client can decide whether to retry.
      */
-    private static void sendIgnoringOutcome(Gateway balancer, String method, String path)
-            throws InterruptedException {
+    private static void sendIgnoringOutcome(Gateway balancer, String method, String path) throws InterruptedException {
         try {
             balancer.send(method, path, "");
         } catch (IOException e) {
@@ -373,7 +371,8 @@ class BalancerTest {
                         "--web.listen-address=" + address.http(),
                         "--cluster.listen-address=" + address.raft(),
                         "--admin.listen-address=" + address.admin(),
-                        "--cluster.initial-members=" + address.toMemberSpec("n1"), // the balancers skip a standalone node
+                        "--cluster.initial-members="
+                                + address.toMemberSpec("n1"), // the balancers skip a standalone node
                         "--otlp.grpc-listen-address=" + grpc,
                         "--storage.path=" + run.directory("data"),
                         "--web.config.file=" + config));

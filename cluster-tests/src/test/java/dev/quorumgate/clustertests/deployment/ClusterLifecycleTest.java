@@ -72,7 +72,8 @@ class ClusterLifecycleTest {
         MonitoredCluster fixture = MonitoredCluster.start(run, OlderBuild.of(OLDER_REVISION));
 
         fixture.disruptEachNode(
-                "upgraded", node -> fixture.drainAndRestart(node, fixture.compose.createUpgradedNode(node, Program.QUORUMGATE)));
+                "upgraded",
+                node -> fixture.drainAndRestart(node, fixture.compose.createUpgradedNode(node, Program.QUORUMGATE)));
         fixture.disruptEachNode("killed", fixture::killAndRestart);
         fixture.disruptEachNode("drained", node -> fixture.drainAndRestart(node, node));
         fixture.assertFired("while each node was upgraded, killed and drained");
@@ -113,7 +114,8 @@ class ClusterLifecycleTest {
         private final long startMillis;
         private final long firstTerm;
 
-        private MonitoredCluster(TestRun run, ComposedCluster compose, Scenario scenario, PushLoad load, Prometheus prometheus) {
+        private MonitoredCluster(
+                TestRun run, ComposedCluster compose, Scenario scenario, PushLoad load, Prometheus prometheus) {
             this.run = run;
             this.compose = compose;
             this.cluster = compose.cluster();
@@ -149,7 +151,10 @@ class ClusterLifecycleTest {
             }
             prometheus.awaitScrapes(2 * TARGETS);
             run.logNote("each node was %s, the leader last: %d pushes acknowledged so far, %d failed"
-                    .formatted(description, load.acknowledgedCount(), load.failures().size()));
+                    .formatted(
+                            description,
+                            load.acknowledgedCount(),
+                            load.failures().size()));
         }
 
         void killAndRestart(ClusterNode node) throws Exception {
@@ -174,7 +179,8 @@ class ClusterLifecycleTest {
             Cli members = cluster.cli(); // only the two running nodes: a joining node does not know the leader
             successor.start();
             successor.log().awaitMessage("quorumgate member replace " + node.name());
-            members.runChecked("member", "replace", node.name(), compose.formatMember(successor), "--wait=60s", "--timeout=60s");
+            members.runChecked(
+                    "member", "replace", node.name(), compose.formatMember(successor), "--wait=60s", "--timeout=60s");
             awaitRecovery(successor);
         }
 
@@ -239,12 +245,13 @@ class ClusterLifecycleTest {
             softly.assertThat(prometheus.queryValue("sum(resets(" + PUSHED_METRIC + "[1h]))"))
                     .as("values that fell")
                     .isZero();
-            softly.assertThat(prometheus.queryValue("count(" + PUSHED_METRIC + ")")).isEqualTo(pushed.size());
+            softly.assertThat(prometheus.queryValue("count(" + PUSHED_METRIC + ")"))
+                    .isEqualTo(pushed.size());
             softly.assertThat(pushed)
                     .as("no sample is stale")
                     .isNotEmpty()
-                    .allSatisfy(series ->
-                            assertThat(scenario.history().findViolations(series)).isEmpty());
+                    .allSatisfy(series -> assertThat(scenario.history().findViolations(series))
+                            .isEmpty());
             softly.assertThat(prometheus.query("quorumgate_scrape_stale == 1")).isEmpty();
             softly.assertThat(prometheus.queryValue("count(up{job=\"quorumgate\"} == 1)"))
                     .isEqualTo(3);

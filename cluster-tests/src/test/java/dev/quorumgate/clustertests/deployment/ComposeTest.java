@@ -168,10 +168,12 @@ class ComposeTest {
     }
 
     private static void assertNoGapAndNoReset(TestRun run, Prometheus prometheus) {
-        List<Sample> scrapes = prometheus.queryHistory("up{job=\"pushed\"}").get(0).samples();
+        List<Sample> scrapes =
+                prometheus.queryHistory("up{job=\"pushed\"}").get(0).samples();
         run.logNote(scrapes.size() + " scrapes through HAProxy");
         assertThat(scrapes).allSatisfy(scrape -> assertThat(scrape.value()).isEqualTo(1));
-        assertThat(prometheus.queryValue("sum(resets(" + PUSHED_METRIC + "[1h]))")).isZero();
+        assertThat(prometheus.queryValue("sum(resets(" + PUSHED_METRIC + "[1h]))"))
+                .isZero();
         List<Long> times = scrapes.stream().map(Sample::millis).toList();
         long last = times.get(times.size() - 1);
         for (Series series : prometheus.queryHistory(PUSHED_METRIC)) {

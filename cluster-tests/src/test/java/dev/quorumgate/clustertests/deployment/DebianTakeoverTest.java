@@ -45,12 +45,15 @@ class DebianTakeoverTest {
 
         assertThat(copiedFile()).hasContent("groups");
         assertThat(Files.getPosixFilePermissions(copiedFile())).isEqualTo(PosixFilePermissions.fromString("rw-r-----"));
-        assertThat(copiedFile().resolveSibling("environment")).hasContent("QUORUMGATE_PERSISTENCE_FILE=" + copiedFile());
+        assertThat(copiedFile().resolveSibling("environment"))
+                .hasContent("QUORUMGATE_PERSISTENCE_FILE=" + copiedFile());
     }
 
     @Test
     void readsPersistenceFilePathFromPushgatewayFlags() throws Exception {
-        write(PUSHGATEWAY_DEFAULTS, "#ARGS=--persistence.file=/old\nARGS=\"--log.level=warn \\\n  --persistence.file '/srv/pg'\"\n");
+        write(
+                PUSHGATEWAY_DEFAULTS,
+                "#ARGS=--persistence.file=/old\nARGS=\"--log.level=warn \\\n  --persistence.file '/srv/pg'\"\n");
         write("/srv/pg", "other groups");
 
         assertThat(runPrepareTakeover(0)).contains("do not apply");
@@ -80,7 +83,8 @@ class DebianTakeoverTest {
     void skipsTakeoverIfPersistenceFileVariableIsEmptyOrDiffers() throws Exception {
         assertThat(runPrepareTakeover(0, "QUORUMGATE_PERSISTENCE_FILE=")).isEmpty();
         assertThat(runPrepareTakeover(0, "QUORUMGATE_PERSISTENCE_FILE=/other")).isEmpty();
-        assertThat(runPrepareTakeover(0, "QUORUMGATE_PERSISTENCE_FILE=" + PERSISTENCE_FILE)).contains("taking over");
+        assertThat(runPrepareTakeover(0, "QUORUMGATE_PERSISTENCE_FILE=" + PERSISTENCE_FILE))
+                .contains("taking over");
     }
 
     @Test
@@ -89,7 +93,8 @@ class DebianTakeoverTest {
 
         assertThat(runPrepareTakeover(0)).contains("is not read", "quorumgate import " + PERSISTENCE_FILE);
         assertThat(copiedFile()).doesNotExist();
-        assertThat(runPrepareTakeover(0, "QUORUMGATE_WEB_CONFIG_FILE=/etc/web.yml")).contains("taking over");
+        assertThat(runPrepareTakeover(0, "QUORUMGATE_WEB_CONFIG_FILE=/etc/web.yml"))
+                .contains("taking over");
     }
 
     @Test

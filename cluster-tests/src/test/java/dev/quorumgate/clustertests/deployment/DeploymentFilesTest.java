@@ -99,7 +99,9 @@ class DeploymentFilesTest {
 
     @Test
     void systemdUnitIsValidAndSandboxed(@TempDir Path directory) throws Exception {
-        assumeTrue(Shell.isOnPath("systemd-analyze"), "skipped: the program 'systemd-analyze' (Debian: systemd) is missing");
+        assumeTrue(
+                Shell.isOnPath("systemd-analyze"),
+                "skipped: the program 'systemd-analyze' (Debian: systemd) is missing");
         // systemd-analyze also checks that the executable exists.
         Path unit = Files.writeString(
                 directory.resolve("quorumgate.service"),

@@ -80,7 +80,9 @@ class DocumentsTest {
 
         assertThat(manual).hasSizeGreaterThan(10).doesNotContain(docs.resolve("CONTRIBUTING.md"));
         for (Path page : manual) {
-            assertThat(extractLocalLinks(page)).as("links of %s", page).noneMatch(link -> isOmitted.test(resolveLinkTarget(page, link)));
+            assertThat(extractLocalLinks(page))
+                    .as("links of %s", page)
+                    .noneMatch(link -> isOmitted.test(resolveLinkTarget(page, link)));
         }
     }
 

@@ -25,7 +25,9 @@ final class FakeMacOs {
             "sed", rejectOptions("-[irz]|--*"),
             "sort", rejectOptions("-V"),
             "paste", "for last; do :; done; [ \"$last\" = - ] || exit 64",
-            "stat", rejectOptions("-c") + "\n[ \"$(uname)\" = Darwin ] || set -- -c \"$(echo \"$2\" | tr zm sY)\" \"$3\"");
+            "stat",
+                    rejectOptions("-c")
+                            + "\n[ \"$(uname)\" = Darwin ] || set -- -c \"$(echo \"$2\" | tr zm sY)\" \"$3\"");
 
     private FakeMacOs() {}
 

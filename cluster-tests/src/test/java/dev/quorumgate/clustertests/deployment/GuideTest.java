@@ -6,11 +6,11 @@ import static dev.quorumgate.clustertests.harness.shipped.Machines.GATEWAY;
 import static dev.quorumgate.clustertests.harness.shipped.Machines.OPERATOR;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.shipped.Guide;
 import dev.quorumgate.clustertests.harness.shipped.Machines;
 import dev.quorumgate.clustertests.harness.shipped.Procedure;
@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Timeout;
  *
  * <p>Method: read the commands from the guide, and run them on {@link Machines} that host the documented cluster with
  * access rules. For each section, cause the problem that it describes, run its commands on the appropriate machine, and
- * check the result. An unexecuted command or an untested section fails the test. {@link SystemdServiceTest} covers the initial
- * setup and changes under load.
+ * check the result. An unexecuted command or an untested section fails the test. {@link SystemdServiceTest} covers the
+ * initial setup and changes under load.
  */
 @ClusterTest
 @Timeout(value = 20, unit = TimeUnit.MINUTES) // the first test builds the machines and the packages
@@ -194,7 +194,8 @@ class GuideTest {
         }
 
         Procedure recovery = new Procedure(machines, RECOVERY, "Loss of quorum");
-        assertThat(cluster.runAll("host1", recovery.takeCommands(4))).contains("quorumgate serve ", "--cluster.node-id=host1");
+        assertThat(cluster.runAll("host1", recovery.takeCommands(4)))
+                .contains("quorumgate serve ", "--cluster.node-id=host1");
         assertThat(scrape(machines, "host1")).contains(sampleLine("etl", 3));
         cluster.setUpBalancer(BALANCER);
         push(machines, GATEWAY, "etl", 4);

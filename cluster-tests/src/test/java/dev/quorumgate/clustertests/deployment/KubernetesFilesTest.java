@@ -1,11 +1,11 @@
 package dev.quorumgate.clustertests.deployment;
 
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectAt;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.firstContainer;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.environment;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.firstContainer;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.kind;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectList;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.name;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectAt;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectList;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.selectorMatches;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -80,7 +80,8 @@ class KubernetesFilesTest {
         JsonObject statefulSet = Manifest.parse(Files.readString(MANIFEST)).workload("quorumgate");
 
         JsonObject spec = statefulSet.getAsJsonObject("spec");
-        assertThat(objectAt(spec, "selector")).hasToString("{\"matchLabels\":{\"app.kubernetes.io/name\":\"quorumgate\"}}");
+        assertThat(objectAt(spec, "selector"))
+                .hasToString("{\"matchLabels\":{\"app.kubernetes.io/name\":\"quorumgate\"}}");
         assertThat(spec.get("serviceName").getAsString()).isEqualTo("quorumgate-nodes");
         assertThat(spec.get("podManagementPolicy").getAsString()).isEqualTo("Parallel");
         assertThat(spec.get("volumeClaimTemplates"))
@@ -147,8 +148,8 @@ class KubernetesFilesTest {
                 Manifest.parse(Chart.template(List.of("--set=" + values)).output());
 
         assertThat(Stream.of("quorumgate", "quorumgate-balancer"))
-                .extracting(
-                        name -> firstContainer(manifest.workload(name)).get("image").getAsString())
+                .extracting(name ->
+                        firstContainer(manifest.workload(name)).get("image").getAsString())
                 .containsExactly(node.replace("VERSION", Build.version()), balancer);
     }
 
@@ -191,7 +192,8 @@ class KubernetesFilesTest {
 
     @ParameterizedTest
     @CsvSource({"1.27.0, false", "1.33.5, false", "1.34.0-gke.1, true"})
-    void serviceRoutesClusterWideAndPrefersSameNodeIfSupported(String version, boolean prefersSameNode) throws Exception {
+    void serviceRoutesClusterWideAndPrefersSameNodeIfSupported(String version, boolean prefersSameNode)
+            throws Exception {
         String rendered = Chart.template(List.of("--kube-version=" + version, "--set=service.type=NodePort"))
                 .output();
 
@@ -209,7 +211,9 @@ class KubernetesFilesTest {
 
     @Test
     void openShiftExampleSetsNoUserOrGroupIds() throws Exception {
-        assertThat(renderExample("openshift")).contains("runAsNonRoot").doesNotContain("runAsUser", "runAsGroup", "fsGroup:");
+        assertThat(renderExample("openshift"))
+                .contains("runAsNonRoot")
+                .doesNotContain("runAsUser", "runAsGroup", "fsGroup:");
     }
 
     @Test
@@ -289,8 +293,9 @@ class KubernetesFilesTest {
         for (JsonObject monitor : manifest.objectsOfKind("ServiceMonitor")) {
             assertThat(manifest.objectsOfKind("Service"))
                     .as(name(monitor))
-                    .filteredOn(service ->
-                            selectorMatches(objectAt(monitor, "spec", "selector", "matchLabels"), objectAt(service, "metadata", "labels")))
+                    .filteredOn(service -> selectorMatches(
+                            objectAt(monitor, "spec", "selector", "matchLabels"),
+                            objectAt(service, "metadata", "labels")))
                     .hasSize(1);
         }
     }
@@ -321,7 +326,8 @@ class KubernetesFilesTest {
             JsonObject spec = object.getAsJsonObject("spec");
             JsonObject selector =
                     spec.getAsJsonObject(kind(object).equals("NetworkPolicy") ? "podSelector" : "selector");
-            JsonObject labels = (kind(object).equals("Service") ? selector : objectAt(selector, "matchLabels")).deepCopy();
+            JsonObject labels =
+                    (kind(object).equals("Service") ? selector : objectAt(selector, "matchLabels")).deepCopy();
             JsonElement pod = labels.remove("statefulset.kubernetes.io/pod-name");
             assertThat(pod == null || pod.getAsString().equals(name(object))).isTrue();
             List<JsonObject> workloads = manifest.objectsOfKind("StatefulSet", "Deployment", "DaemonSet").stream()
@@ -370,8 +376,9 @@ class KubernetesFilesTest {
     }
 
     private static void assertBalancerBackends(Manifest manifest) {
-        int replicas =
-                objectAt(manifest.workload("quorumgate"), "spec").get("replicas").getAsInt();
+        int replicas = objectAt(manifest.workload("quorumgate"), "spec")
+                .get("replicas")
+                .getAsInt();
         Map<String, String> balancer = environment(manifest.workload("quorumgate-balancer"));
 
         for (int i = 0; i < 5; i++) {
@@ -393,7 +400,8 @@ class KubernetesFilesTest {
         JsonObject balancer = manifest.workload("quorumgate-balancer");
 
         assertThat(port).as("a collector in the pod may use the usual port").isNotEqualTo("4317");
-        assertThat(objectList(firstContainer(statefulSet), "ports")).contains(parseJson("{name: grpc, containerPort: %s}".formatted(port)));
+        assertThat(objectList(firstContainer(statefulSet), "ports"))
+                .contains(parseJson("{name: grpc, containerPort: %s}".formatted(port)));
         for (int i = 0; i < 5; i++) {
             assertThat(environment(balancer).get("QUORUMGATE_GRPC_" + (i + 1)))
                     .isEqualTo(i < replicas ? "quorumgate-" + i + ".$(NAMESPACE).svc.cluster.local:" + port : null);

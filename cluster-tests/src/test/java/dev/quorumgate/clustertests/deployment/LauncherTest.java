@@ -51,7 +51,8 @@ class LauncherTest {
         Files.createFile(home.resolve("quorumgate-node.jar"));
         Files.createDirectories(home.resolve("lib"));
         Path java = Files.createDirectories(parent.resolve("java/bin")).resolve("java");
-        assertThat(Files.writeString(java, JAVA_STUB).toFile().setExecutable(true)).isTrue();
+        assertThat(Files.writeString(java, JAVA_STUB).toFile().setExecutable(true))
+                .isTrue();
     }
 
     @Test
@@ -129,7 +130,9 @@ class LauncherTest {
 
         Files.writeString(parent.resolve("java/bin/java"), JAVA_STUB.replace("17.0.1", "25.0.1"));
 
-        assertThat(captureJvmOptions(24, "max", "")).contains("UseCompactObjectHeaders").doesNotContain("GCLocker");
+        assertThat(captureJvmOptions(24, "max", ""))
+                .contains("UseCompactObjectHeaders")
+                .doesNotContain("GCLocker");
     }
 
     @Test
@@ -161,8 +164,10 @@ class LauncherTest {
     @Test
     void sizesCliHeapFromMemoryLimit() throws Exception {
         assertThat(captureJvmOptions(24, Long.toString(1L << 30), "", "backup")).contains("-Xmx512m");
-        assertThat(captureJvmOptions(24, Long.toString(256L << 20), "", "backup")).doesNotContain("-Xmx");
-        assertThat(captureJvmOptions(24, Long.toString(256L << 20), "", "--check")).contains("-Xmx51m");
+        assertThat(captureJvmOptions(24, Long.toString(256L << 20), "", "backup"))
+                .doesNotContain("-Xmx");
+        assertThat(captureJvmOptions(24, Long.toString(256L << 20), "", "--check"))
+                .contains("-Xmx51m");
     }
 
     @Test
@@ -178,10 +183,12 @@ class LauncherTest {
         for (String variable : List.of("QUORUMGATE_CLASS_ARCHIVE=false", "QUORUMGATE_PROFILE=small")) {
             assertThat(captureJava25Options(variable, "serve")).doesNotContain("AOTCache");
         }
-        assertThat(captureJava25Options("QUORUMGATE_CLASS_ARCHIVE=0", "serve")).contains("expected true or false, got '0'");
+        assertThat(captureJava25Options("QUORUMGATE_CLASS_ARCHIVE=0", "serve"))
+                .contains("expected true or false, got '0'");
         Files.writeString(home.resolve("quorumgate-node.jar"), "another build");
         assertThat(captureJava25Options("QUORUMGATE_CLASS_ARCHIVE=", "serve")).doesNotContain("AOTCache");
-        assertThat(captureJava25Options("QUORUMGATE_CLASS_ARCHIVE=true", "serve")).contains("-XX:AOTCache=");
+        assertThat(captureJava25Options("QUORUMGATE_CLASS_ARCHIVE=true", "serve"))
+                .contains("-XX:AOTCache=");
     }
 
     @Test
@@ -245,14 +252,18 @@ class LauncherTest {
         Path lib = home.resolve("lib");
         String sorted = Files.createFile(lib.resolve("B.jar")) + ":" + Files.createFile(lib.resolve("a.jar"));
 
-        assertThat(runLauncher(List.of("PRINT_PROCESS=yes", "LOCPATH=" + parent, "LC_ALL=en_US.UTF-8"), parent, "serve"))
+        assertThat(runLauncher(
+                        List.of("PRINT_PROCESS=yes", "LOCPATH=" + parent, "LC_ALL=en_US.UTF-8"), parent, "serve"))
                 .contains(sorted, "LC_ALL=en_US.UTF-8\n");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"LANG=", "LANG=C", "LC_ALL=C", "LANG=xx_XX.UTF-8", "LC_PAPER=xx_XX.UTF-8"})
     void replacesAsciiOrMissingLocaleWithUtf8(String variable) throws Exception {
-        assertThat(runLauncher(List.of("PRINT_PROCESS=yes", "LC_ALL=", "LC_CTYPE=", "LANG=C.UTF-8", variable), parent, "serve"))
+        assertThat(runLauncher(
+                        List.of("PRINT_PROCESS=yes", "LC_ALL=", "LC_CTYPE=", "LANG=C.UTF-8", variable),
+                        parent,
+                        "serve"))
                 .contains("LC_ALL=C.UTF-8\n");
     }
 
@@ -278,7 +289,9 @@ class LauncherTest {
 
     @Test
     void usesSeparateAotCachePerObjectLayout() throws Exception {
-        assertThat(findAotCacheOption("-Xmx31g")).isEqualTo(findAotCacheOption("")).isEqualTo(findAotCacheOption("-Xmx64g -Xmx512m"));
+        assertThat(findAotCacheOption("-Xmx31g"))
+                .isEqualTo(findAotCacheOption(""))
+                .isEqualTo(findAotCacheOption("-Xmx64g -Xmx512m"));
         assertThat(List.of(findAotCacheOption(""), findAotCacheOption("-Xmx32768M"), findAotCacheOption("-XX:+UseZGC")))
                 .doesNotHaveDuplicates();
         assertThat(captureJava25Options("QUORUMGATE_JAVA_OPTS=")).contains("aot*=off");
@@ -318,7 +331,8 @@ class LauncherTest {
 
     @Test
     void configCheckReadsContinuedLastLineWithoutNewline() throws Exception {
-        assertThat(runLauncher(writeServiceSettings("ARGS=\"-a \\\n-b\""), parent, "--check")).contains("ARGS=-a -b\n");
+        assertThat(runLauncher(writeServiceSettings("ARGS=\"-a \\\n-b\""), parent, "--check"))
+                .contains("ARGS=-a -b\n");
     }
 
     @Test
@@ -336,13 +350,17 @@ class LauncherTest {
     void configCheckRequiresFlagsFileOnlyIfSystemdUnitDoes() throws Exception {
         List<String> serviceEnv = writeServiceSettings("");
         Files.delete(parent.resolve("etc/quorumgate/flags"));
-        assertThat(runLauncher(serviceEnv, parent, "--check")).as("without a unit").doesNotContain("/flags");
+        assertThat(runLauncher(serviceEnv, parent, "--check"))
+                .as("without a unit")
+                .doesNotContain("/flags");
 
         installUnit("usr/lib", "serve @/etc/quorumgate/flags");
         assertThat(runLauncher(serviceEnv, parent, "--check")).contains("/flags");
 
         installUnit("etc", "serve");
-        assertThat(runLauncher(serviceEnv, parent, "--check")).as("with an earlier unit").doesNotContain("/flags");
+        assertThat(runLauncher(serviceEnv, parent, "--check"))
+                .as("with an earlier unit")
+                .doesNotContain("/flags");
     }
 
     private void installUnit(String prefix, String arguments) throws IOException {
@@ -352,7 +370,8 @@ class LauncherTest {
 
     @Test
     void serviceConnectionSettingsApplyToCliButNotOtherNodes() throws Exception {
-        List<String> serviceEnv = writeServiceSettings("QUORUMGATE_JAVA_OPTS=-Xmx9g\nQUORUMGATE_CLUSTER_TLS_DIR=/tls\n");
+        List<String> serviceEnv =
+                writeServiceSettings("QUORUMGATE_JAVA_OPTS=-Xmx9g\nQUORUMGATE_CLUSTER_TLS_DIR=/tls\n");
 
         assertThat(runLauncher(serviceEnv, parent, "status"))
                 .contains("QUORUMGATE_CLUSTER_TLS_DIR=/tls", "QUORUMGATE_SERVICE_FLAGS=")
@@ -396,7 +415,8 @@ class LauncherTest {
     }
 
     private String findAotCacheOption(String userOptions) throws Exception {
-        return Stream.of(captureJava25Options("QUORUMGATE_JAVA_OPTS=" + userOptions).split("\\s"))
+        return Stream.of(captureJava25Options("QUORUMGATE_JAVA_OPTS=" + userOptions)
+                        .split("\\s"))
                 .filter(option -> option.startsWith("-XX:AOTCache="))
                 .findFirst()
                 .orElseThrow();
@@ -419,11 +439,14 @@ class LauncherTest {
         return captureJvmOptions(gibibytes, limit, userOptions, "serve");
     }
 
-    private String captureJvmOptions(long gibibytes, String limit, String userOptions, String argument) throws Exception {
-        return captureJvmOptionsWithEnv(List.of("PRINT_OPTIONS=yes", "QUORUMGATE_JAVA_OPTS=" + userOptions), gibibytes, limit, argument);
+    private String captureJvmOptions(long gibibytes, String limit, String userOptions, String argument)
+            throws Exception {
+        return captureJvmOptionsWithEnv(
+                List.of("PRINT_OPTIONS=yes", "QUORUMGATE_JAVA_OPTS=" + userOptions), gibibytes, limit, argument);
     }
 
-    private String captureJvmOptionsWithEnv(List<String> variables, long gibibytes, String limit, String argument) throws Exception {
+    private String captureJvmOptionsWithEnv(List<String> variables, long gibibytes, String limit, String argument)
+            throws Exception {
         assumeTrue(Shell.run(List.of("unshare", "-rm", "true")).succeeded(), "skipped: there are no user namespaces");
         Files.writeString(parent.resolve("meminfo"), "MemTotal: " + (gibibytes << 20) + " kB\n");
         Files.writeString(Files.createDirectories(parent.resolve("cgroup")).resolve("memory.max"), limit + "\n");

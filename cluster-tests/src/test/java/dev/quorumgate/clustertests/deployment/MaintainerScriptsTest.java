@@ -89,7 +89,8 @@ class MaintainerScriptsTest {
 
     @Test
     void startsOnInstallAndRestartsOnceOnUpgrade() throws Exception {
-        assertThat(runAndCaptureCalls("postinst", "configure", "")).contains("deb-systemd-invoke start quorumgate.service");
+        assertThat(runAndCaptureCalls("postinst", "configure", ""))
+                .contains("deb-systemd-invoke start quorumgate.service");
         assertThat(runAndCaptureCalls("prerm", "upgrade", "0.2.0")).isEmpty();
         assertThat(runAndCaptureCalls("postrm", "upgrade", "0.2.0")).isEmpty();
 
@@ -99,7 +100,8 @@ class MaintainerScriptsTest {
                 .containsSubsequence("quorumgate --version", "deb-systemd-invoke restart quorumgate.service")
                 .filteredOn(line -> line.startsWith("deb-systemd-invoke"))
                 .hasSize(1);
-        assertThat(runAndCaptureCalls("postinst", "abort-upgrade", "0.2.0")).contains("deb-systemd-invoke start quorumgate.service");
+        assertThat(runAndCaptureCalls("postinst", "abort-upgrade", "0.2.0"))
+                .contains("deb-systemd-invoke start quorumgate.service");
         assertThat(runAndCaptureCalls("postinst", "triggered", "x")).isEmpty();
     }
 

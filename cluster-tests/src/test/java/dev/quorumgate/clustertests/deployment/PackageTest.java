@@ -149,7 +149,8 @@ class PackageTest {
         String script = Build.root().resolve("scripts/package").toString();
         Path directory = run.directory("package");
 
-        Shell.Result firstBuild = Shell.run(List.of(script, "--deb", "--without-java", "--output", directory.toString()));
+        Shell.Result firstBuild =
+                Shell.run(List.of(script, "--deb", "--without-java", "--output", directory.toString()));
         Shell.Result secondBuild = Shell.run(List.of(
                 script,
                 "--deb",

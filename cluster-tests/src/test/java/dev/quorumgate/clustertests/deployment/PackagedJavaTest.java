@@ -106,12 +106,14 @@ class PackagedJavaTest {
     @ParameterizedTest
     @ValueSource(strings = {"LANG=", "LC_ALL=C", "LANG=xx_XX.UTF-8"})
     void nodeUsesAotCacheWithoutUsableLocale(String locale, TestRun run) throws Exception {
-        assertThat(startNode(run, locale).cli().run("doctor", "--all").out()).contains("profile burst, with its AOT cache");
+        assertThat(startNode(run, locale).cli().run("doctor", "--all").out())
+                .contains("profile burst, with its AOT cache");
     }
 
     @Test
     void nodeRunsWhenJvmRejectsAotCache(TestRun run) throws Exception {
-        run.addCleanup(() -> Shell.runChecked(List.of("bash", "-c", "mv \"$0\"/intact \"$0\"/classes-*", home + "/cache")));
+        run.addCleanup(
+                () -> Shell.runChecked(List.of("bash", "-c", "mv \"$0\"/intact \"$0\"/classes-*", home + "/cache")));
         Shell.runChecked(
                 List.of("bash", "-ec", "cd \"$0\"; cp classes-* intact; truncate -s 1M classes-*", home + "/cache"));
 

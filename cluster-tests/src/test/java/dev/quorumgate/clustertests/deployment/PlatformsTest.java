@@ -141,7 +141,10 @@ class PlatformsTest {
     void packageRunsWithNoexecMountsAndExplainsNativeLibraryErrors(TestRun run) throws Exception {
         IsolatedHost host = createIsolatedHost(run);
         Path home = run.directory("a package");
-        runShell(home, Map.of(), "tar --strip-components=1 -xzf \"$(\"$ROOT/scripts/package\" --unchecked --output .)\"");
+        runShell(
+                home,
+                Map.of(),
+                "tar --strip-components=1 -xzf \"$(\"$ROOT/scripts/package\" --unchecked --output .)\"");
         String program = home + "/bin/quorumgate";
 
         assertServesWithNoexecDirectories(run, host, program);

@@ -1,8 +1,8 @@
 package dev.quorumgate.clustertests.deployment;
 
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectAt;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.firstContainer;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.environment;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.firstContainer;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectAt;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectList;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -72,7 +72,8 @@ class PushgatewayValuesTest {
         assertEqualsYaml(objectAt(nodeContainer(limits), "resources", "requests"), "{cpu: 0.2, memory: 0.25Gi}");
         assertEqualsYaml(objectAt(balancerContainer(limits), "resources", "requests"), "{cpu: 20m, memory: 60M}");
         assertEqualsYaml(
-                objectAt(nodeContainer(requests), "resources"), "{requests: {cpu: 250m, memory: 4Gi}, limits: {cpu: 1, memory: 4Gi}}");
+                objectAt(nodeContainer(requests), "resources"),
+                "{requests: {cpu: 250m, memory: 4Gi}, limits: {cpu: 1, memory: 4Gi}}");
         assertEqualsYaml(objectAt(balancerContainer(requests), "resources", "limits"), "{memory: 1Gi}");
         assertThat(renderExpectingError("resources: {requests: {cpu: 2}, limits: {cpu: 500m}}"))
                 .contains("resources.requests.cpu (2) exceeds resources.limits.cpu (500m)");
@@ -100,8 +101,11 @@ class PushgatewayValuesTest {
         String longest = "a".repeat(50);
         String tooLong = "fullnameOverride: " + longest + "b";
 
-        assertThat(render(tooLong).objectsOfKind("Service")).extracting(Manifest::name).contains(longest);
-        assertThat(Chart.renderNotes(tooLong)).contains("WARNING: fullnameOverride", "The Service is named " + longest + ".");
+        assertThat(render(tooLong).objectsOfKind("Service"))
+                .extracting(Manifest::name)
+                .contains(longest);
+        assertThat(Chart.renderNotes(tooLong))
+                .contains("WARNING: fullnameOverride", "The Service is named " + longest + ".");
         assertThat(Chart.renderNotes("fullnameOverride: " + longest))
                 .contains("http://" + longest)
                 .doesNotContain("fullnameOverride");
@@ -115,7 +119,9 @@ class PushgatewayValuesTest {
 
         assertEqualsYaml(objectAt(nodeContainer(render(heap)), "resources", "limits"), "{memory: 2Gi}");
         assertEqualsYaml(objectAt(nodeContainer(render(fromConfigMap)), "resources", "limits"), "{memory: 2Gi}");
-        assertEqualsYaml(objectAt(nodeContainer(render(heap + "resources: {limits: {memory: 1Gi}}")), "resources", "limits"), "{memory: 1Gi}");
+        assertEqualsYaml(
+                objectAt(nodeContainer(render(heap + "resources: {limits: {memory: 1Gi}}")), "resources", "limits"),
+                "{memory: 1Gi}");
     }
 
     @Test
@@ -209,17 +215,23 @@ class PushgatewayValuesTest {
 
         JsonObject statefulSetSpec = objectAt(manifest.workload("quorumgate"), "spec");
         JsonObject pod = objectAt(statefulSetSpec, "template", "spec");
-        assertEqualsYaml(objectAt(nodeContainer(manifest), "livenessProbe", "httpGet"), "{path: '/-/healthy?scope=process', port: http}");
+        assertEqualsYaml(
+                objectAt(nodeContainer(manifest), "livenessProbe", "httpGet"),
+                "{path: '/-/healthy?scope=process', port: http}");
         assertEqualsYaml(objectAt(nodeContainer(manifest), "readinessProbe", "tcpSocket"), "{port: http}");
         assertThat(objectAt(nodeContainer(manifest), "readinessProbe").keySet()).doesNotContain("httpGet");
         assertEqualsYaml(statefulSetSpec.get("updateStrategy"), "{type: RollingUpdate, rollingUpdate: {partition: 0}}");
         assertThat(objectAt(pod, "affinity").keySet()).containsExactly("nodeAffinity", "podAntiAffinity");
         assertThat(objectAt(pod, "affinity").toString()).doesNotContain("required");
         assertEqualsYaml(
-                objectAt(statefulSetSpec, "template", "metadata", "annotations"), "{agent/template: '{{ with secret \"a\" }}{{ end }}'}");
+                objectAt(statefulSetSpec, "template", "metadata", "annotations"),
+                "{agent/template: '{{ with secret \"a\" }}{{ end }}'}");
         assertThat(objectAt(nodeContainer(manifest), "lifecycle").keySet()).containsExactly("postStart", "preStop");
-        assertEqualsYaml(objectList(pod, "initContainers").get(0).get("volumeMounts"), "[{name: data, mountPath: /data}]");
-        assertEqualsYaml(nodeContainer(manifest).get("volumeMounts"), "[{name: data, mountPath: /data}, {name: tmp, mountPath: /tmp}]");
+        assertEqualsYaml(
+                objectList(pod, "initContainers").get(0).get("volumeMounts"), "[{name: data, mountPath: /data}]");
+        assertEqualsYaml(
+                nodeContainer(manifest).get("volumeMounts"),
+                "[{name: data, mountPath: /data}, {name: tmp, mountPath: /tmp}]");
         assertThat(objectList(pod, "volumes"))
                 .extracting(volume -> volume.get("name"))
                 .doesNotHaveDuplicates();
@@ -227,13 +239,16 @@ class PushgatewayValuesTest {
 
     @ParameterizedTest
     @CsvSource({"/pg, m, /pg/m", "http://my_gateway/pg?a=/b, /m, /pg/m", "http:/pg, /m, /pg/m", "host:9091/pg, /m, /m"})
-    void derivesScrapePathFromExternalUrlAndTelemetryPath(String url, String telemetryPath, String expected) throws Exception {
+    void derivesScrapePathFromExternalUrlAndTelemetryPath(String url, String telemetryPath, String expected)
+            throws Exception {
         Manifest manifest = render("""
                 extraArgs: ["--web.external-url=%s", "--web.telemetry-path=%s"]
                 serviceMonitor: {enabled: true}
                 """.formatted(url, telemetryPath));
 
-        assertThat(serviceMonitorEndpoints(manifest)).hasSize(2).allSatisfy(endpoint -> assertEqualsYaml(endpoint.get("path"), expected));
+        assertThat(serviceMonitorEndpoints(manifest))
+                .hasSize(2)
+                .allSatisfy(endpoint -> assertEqualsYaml(endpoint.get("path"), expected));
     }
 
     @Test
@@ -247,8 +262,9 @@ class PushgatewayValuesTest {
 
         assertThat(environment(manifest.workload("quorumgate-balancer"))).containsEntry("ROUTE_PREFIX", "/gateway");
         assertThat(List.of("startupProbe", "livenessProbe", "readinessProbe"))
-                .extracting(probe ->
-                        objectAt(nodeContainer(manifest), probe, "httpGet").get("path").getAsString())
+                .extracting(probe -> objectAt(nodeContainer(manifest), probe, "httpGet")
+                        .get("path")
+                        .getAsString())
                 .allMatch(path -> path.startsWith("/gateway/-/"));
         JsonObject secret = findObject(manifest, "Secret", "quorumgate-scrape");
         assertEqualsYaml(secret.get("stringData"), "{user: prometheus, password: two}");
@@ -289,14 +305,16 @@ class PushgatewayValuesTest {
                       ports: [{port: 9091}]
                 """);
 
-        assertEqualsYaml(findObject(manifest, "ConfigMap", "quorumgate-address").get("data"), "{host: quorumgate.batch}");
+        assertEqualsYaml(
+                findObject(manifest, "ConfigMap", "quorumgate-address").get("data"), "{host: quorumgate.batch}");
         assertEqualsYaml(
                 objectAt(findObject(manifest, "Service", "second"), "spec", "selector"),
                 "{app.kubernetes.io/name: quorumgate-balancer}");
         assertEqualsYaml(
                 serviceMonitorEndpoints(manifest).get(0).get("metricRelabelings"),
                 "[{targetLabel: release, replacement: quorumgate}]");
-        assertThat(manifest.objectsOfKind("Ingress").toString()).contains("quorumgate.example.org", "ImplementationSpecific");
+        assertThat(manifest.objectsOfKind("Ingress").toString())
+                .contains("quorumgate.example.org", "ImplementationSpecific");
         assertEqualsYaml(
                 findObject(manifest, "HTTPRoute", "quorumgate").get("spec"),
                 "{parentRefs: [{name: edge}], hostnames: [quorumgate.example.org], rules: [{backendRefs: [{name: quorumgate, port: 9091}]}]}");
@@ -341,7 +359,9 @@ class PushgatewayValuesTest {
         assertThat(objectList(objectAt(manifest.workload("quorumgate"), "spec"), "volumeClaimTemplates"))
                 .extracting(Manifest::name)
                 .containsExactly("storage-volume");
-        assertEqualsYaml(objectList(nodeContainer(manifest), "volumeMounts").get(0), "{name: storage-volume, mountPath: /pushgateway}");
+        assertEqualsYaml(
+                objectList(nodeContainer(manifest), "volumeMounts").get(0),
+                "{name: storage-volume, mountPath: /pushgateway}");
         assertEqualsYaml(nodeContainer(manifest).get("args"), "[serve, --persistence.file=/pushgateway/metrics.data]");
     }
 

@@ -17,7 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Goal: a release has one version everywhere, and its chart uses the image that it publishes.
  *
- * <p>Method: {@code scripts/version} and {@code scripts/release} run in a copy of the files that they need. Helm is real, and Docker is a stub.
+ * <p>Method: {@code scripts/version} and {@code scripts/release} run in a copy of the files that they need. Helm is
+ * real, and Docker is a stub.
  */
 class ReleaseTest {
     private static final String IMAGE = "ghcr.io/some-owner/quorumgate:98.7.6";
@@ -45,7 +46,9 @@ class ReleaseTest {
         assertThat(runShell(0, "docker/kubernetes/render"))
                 .contains("image: quorumgate:98.7.6")
                 .isEqualTo(Files.readString(root.resolve("docker/kubernetes/quorumgate.yaml")));
-        assertThat(runShell(0, "grep -rIoE '(quorumgate:|image\\.tag=)[0-9]+\\.[0-9]+\\.[0-9]+' README.md docker docs/*.md")
+        assertThat(runShell(
+                                0,
+                                "grep -rIoE '(quorumgate:|image\\.tag=)[0-9]+\\.[0-9]+\\.[0-9]+' README.md docker docs/*.md")
                         .lines())
                 .isNotEmpty()
                 .allMatch(line -> line.endsWith("98.7.6"));
@@ -60,7 +63,8 @@ class ReleaseTest {
                 .contains("image: " + IMAGE + "\n", "QuorumgateNoLeader");
         assertThat(runShell(0, template + "--set image.registry=a.example"))
                 .contains("image: a.example/quorumgate:98.7.6\n");
-        assertThat(runShell(0, template + "--set image.repository=a.example/q")).contains("image: a.example/q:98.7.6\n");
+        assertThat(runShell(0, template + "--set image.repository=a.example/q"))
+                .contains("image: a.example/q:98.7.6\n");
         assertThat(runShell(0, template + "--set image.tag=0.3.0"))
                 .contains("image: " + IMAGE.replace("98.7.6", "0.3.0") + "\n");
         assertThat(runShell(0, template + "--set image.tag=0.2.0")).contains("image: quorumgate:0.2.0\n");
@@ -92,7 +96,8 @@ class ReleaseTest {
         createImageArchive("aarch64");
         assertThat(runShell(1, "scripts/release push v1.0.0")).contains("pom.xml has the version 98.7.6");
         assertThat(runShell(1, "GITHUB_REPOSITORY= scripts/release push")).contains("set RELEASE_IMAGE");
-        assertThat(runShell(1, "RELEASE_IMAGE=a.example/q:1 scripts/release push")).contains("without a tag");
+        assertThat(runShell(1, "RELEASE_IMAGE=a.example/q:1 scripts/release push"))
+                .contains("without a tag");
         assertThat(root.resolve("calls")).doesNotExist();
 
         runShell(1, "FAILING=push scripts/release push");

@@ -63,7 +63,8 @@ class ReusedConnectionTest {
                 for (int i = 0; i < INTERVAL_SECONDS.size() * CLIENTS_PER_INTERVAL; i++) {
                     int interval = INTERVAL_SECONDS.get(i % INTERVAL_SECONDS.size());
                     String name = target.getKey() + "-" + i;
-                    KeepAliveClient client = new KeepAliveClient(URI.create(target.getValue().url()), "/metrics/job/" + name);
+                    KeepAliveClient client =
+                            new KeepAliveClient(URI.create(target.getValue().url()), "/metrics/job/" + name);
                     clients.add(client);
                     pushTasks.add(scheduler.scheduleWithFixedDelay(
                             () -> {
@@ -79,7 +80,8 @@ class ReusedConnectionTest {
                             TimeUnit.SECONDS));
                 }
             }
-            scheduler.schedule(
+            scheduler
+                    .schedule(
                             () -> {
                                 killed.kill();
                                 return true;
@@ -87,7 +89,9 @@ class ReusedConnectionTest {
                             DURATION.toSeconds() / 2,
                             TimeUnit.SECONDS)
                     .get();
-            scheduler.schedule(() -> {}, DURATION.toSeconds() / 2, TimeUnit.SECONDS).get();
+            scheduler
+                    .schedule(() -> {}, DURATION.toSeconds() / 2, TimeUnit.SECONDS)
+                    .get();
         } finally {
             pushTasks.forEach(each -> each.cancel(false));
             scheduler.shutdownNow();

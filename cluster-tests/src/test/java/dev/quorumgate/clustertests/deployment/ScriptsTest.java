@@ -3,13 +3,13 @@ package dev.quorumgate.clustertests.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.IsolatedHost;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Goal: the two commands of the README work with the documented ports.
  *
- * <p>Method: {@code scripts/quorumgate} and {@code scripts/cluster} run in a separate network namespace where these ports
- * are free. They would build the program first; the tests use the existing build.
+ * <p>Method: {@code scripts/quorumgate} and {@code scripts/cluster} run in a separate network namespace where these
+ * ports are free. They would build the program first; the tests use the existing build.
  */
 @ClusterTest
 class ScriptsTest {
@@ -53,7 +53,8 @@ class ScriptsTest {
 
     @Test
     void nodeStartsWithoutFlags(TestRun run) throws Exception {
-        assertThat(runReadmeQuickStart(run, "QUORUMGATE_JAVA_OPTS=")).noneMatch(line -> line.contains("preparing fast starts"));
+        assertThat(runReadmeQuickStart(run, "QUORUMGATE_JAVA_OPTS="))
+                .noneMatch(line -> line.contains("preparing fast starts"));
     }
 
     /** Tagged {@code long}, because the training run that creates the class archive starts a whole cluster. */

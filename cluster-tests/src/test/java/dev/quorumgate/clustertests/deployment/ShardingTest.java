@@ -2,6 +2,7 @@ package dev.quorumgate.clustertests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Cli;
@@ -11,7 +12,6 @@ import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.shipped.Balancers;
 import java.nio.file.Files;
@@ -56,7 +56,9 @@ class ShardingTest {
         assertThat(buildsShard.gateway().get("/api/v2/jobs").text())
                 .contains("build-app", "test-app")
                 .doesNotContain("etl");
-        assertThat(defaultShard.gateway().get("/api/v2/jobs").text()).contains("etl").doesNotContain("build-app", "test-app");
+        assertThat(defaultShard.gateway().get("/api/v2/jobs").text())
+                .contains("etl")
+                .doesNotContain("build-app", "test-app");
         Path configuration = Files.writeString(
                 run.directory("prometheus").resolve("prometheus.yml"),
                 extractBetween(guide, "```yaml\n", "```").replace(": 1m", ": 2s")

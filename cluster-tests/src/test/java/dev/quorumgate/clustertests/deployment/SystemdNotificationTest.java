@@ -36,7 +36,8 @@ class SystemdNotificationTest {
 
     @Test
     void notifiesReadyDuringBootstrapButAwaitsQuorumOnRestart(TestRun run) throws Exception {
-        assumeTrue(Shell.isOnPath("systemd-notify"), "skipped: the program 'systemd-notify' (Debian: systemd) is missing");
+        assumeTrue(
+                Shell.isOnPath("systemd-notify"), "skipped: the program 'systemd-notify' (Debian: systemd) is missing");
         assumeTrue(Shell.isOnPath("python3"), "skipped: the program 'python3' is missing");
         // A Unix socket path is limited to about 100 characters.
         Path directory = Files.createTempDirectory("notify");

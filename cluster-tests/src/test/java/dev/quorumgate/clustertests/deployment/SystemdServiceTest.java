@@ -9,13 +9,13 @@ import static dev.quorumgate.clustertests.harness.shipped.Machines.OPERATOR;
 import static dev.quorumgate.clustertests.harness.shipped.Machines.SECOND_BALANCER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeLog;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.shipped.DebianPackage;
 import dev.quorumgate.clustertests.harness.shipped.Guide;
 import dev.quorumgate.clustertests.harness.shipped.Machines;
@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Timeout;
 /**
  * Goal: the manual's commands set up and maintain a cluster of systemd services, and no acknowledged push is lost.
  *
- * <p>Method: the test reads the commands from the manual, and runs them on {@link Machines} with the Debian package. Clients that never
- * retry push through HAProxy meanwhile.
+ * <p>Method: the test reads the commands from the manual, and runs them on {@link Machines} with the Debian package.
+ * Clients that never retry push through HAProxy meanwhile.
  */
 @ClusterTest
 @Timeout(value = 20, unit = TimeUnit.MINUTES) // the first test builds the machines and the packages
@@ -66,7 +66,8 @@ class SystemdServiceTest {
         cluster.setUpBalancer(BALANCER);
 
         assertThat(cluster.pushAndScrape()).contains("some_metric{instance=\"\",job=\"some_job\"} 3.14");
-        assertThat(machines.runChecked(BALANCER, "ps -o user= -C haproxy").lines()).containsExactly("root", "haproxy");
+        assertThat(machines.runChecked(BALANCER, "ps -o user= -C haproxy").lines())
+                .containsExactly("root", "haproxy");
         assertThat(machines.run(
                                 OPERATOR,
                                 "env -u QUORUMGATE_ENDPOINTS -u QUORUMGATE_TLS_DIR quorumgate backup save stray.qgb --timeout=2s")
@@ -82,11 +83,12 @@ class SystemdServiceTest {
         replaceLostMember(machines, cluster, steady);
         steady.stop();
 
-        PushLoad load =
-                scenario.startBestEffortLoad("failover", machines.pushClient(GATEWAY).withTimeout(Duration.ofSeconds(2)));
+        PushLoad load = scenario.startBestEffortLoad(
+                "failover", machines.pushClient(GATEWAY).withTimeout(Duration.ofSeconds(2)));
         load.awaitMorePushes(PUSHES);
         String active = findActiveBalancer(machines);
-        measureFailover(run, load, "the stop of HAProxy", () -> machines.runChecked(active, "sudo systemctl stop haproxy"));
+        measureFailover(
+                run, load, "the stop of HAProxy", () -> machines.runChecked(active, "sudo systemctl stop haproxy"));
         machines.runChecked(active, "sudo systemctl start haproxy");
         Await.until(
                 active + " stands by",
@@ -117,7 +119,8 @@ class SystemdServiceTest {
         return machines.runChecked(BALANCER, "ip -brief address").contains(".250/") ? BALANCER : SECOND_BALANCER;
     }
 
-    private static void measureFailover(TestRun run, PushLoad load, String name, TestRun.Action fault) throws Exception {
+    private static void measureFailover(TestRun run, PushLoad load, String name, TestRun.Action fault)
+            throws Exception {
         Instant startTime = Instant.now();
         fault.run();
         load.awaitMorePushes(10);
@@ -129,7 +132,8 @@ class SystemdServiceTest {
      * Replaces host3 after its machine is lost. First simulates an operator error: a default installation, which starts
      * a standalone node, is given a member's certificates and users.
      */
-    private static void replaceLostMember(Machines machines, DocumentedCluster cluster, PushLoad load) throws Exception {
+    private static void replaceLostMember(Machines machines, DocumentedCluster cluster, PushLoad load)
+            throws Exception {
         machines.destroy("host3");
         load.awaitMorePushes(PUSHES);
         machines.boot("host3");
@@ -359,8 +363,7 @@ class SystemdServiceTest {
         Machines machines = Machines.create(run);
         machines.upload(DebianPackage.ofThisBuild(), "host1");
         machines.runChecked("host1", "sudo QUORUMGATE_START=no apt install ./quorumgate_*.deb");
-        machines.runChecked(
-                "host1", """
+        machines.runChecked("host1", """
     sudo useradd --system pushgateway
     sudo tee /etc/systemd/system/pushgateway.service <<END
     [Service]
@@ -371,9 +374,11 @@ class SystemdServiceTest {
     NoNewPrivileges=yes
     %sEND
     sudo systemctl start pushgateway
-    """.formatted(Guide.readCodeBlock("migration.md", "Sandboxed systemd unit (Ansible role)", "ini")));
+    """.formatted(
+                        Guide.readCodeBlock("migration.md", "Sandboxed systemd unit (Ansible role)", "ini")));
         Await.until("the node is ready", machines.plainHttpClient("host1")::isReady);
-        assertThat(machines.plainHttpClient("host1").push("/job/kept", "m 1\n").status()).isEqualTo(200);
+        assertThat(machines.plainHttpClient("host1").push("/job/kept", "m 1\n").status())
+                .isEqualTo(200);
 
         machines.runChecked("host1", "sudo systemctl restart pushgateway");
 
@@ -502,7 +507,9 @@ class SystemdServiceTest {
         for (String host : HOSTS) {
             cluster.runAll(
                     OPERATOR,
-                    perHostCommands.stream().map(line -> line.replace("host1", host)).toList());
+                    perHostCommands.stream()
+                            .map(line -> line.replace("host1", host))
+                            .toList());
             load.awaitMorePushes(PUSHES);
         }
 
@@ -561,7 +568,9 @@ class SystemdServiceTest {
         DocumentedCluster cluster = new DocumentedCluster(machines, DebianPackage.ofThisBuild());
         machines.runChecked("host1", PLAIN_INSTALLATION);
         Await.until("the single node is ready", machines.plainHttpClient("host1")::isReady);
-        assertThat(machines.plainHttpClient("host1").push("/job/early", "value 1\n").status())
+        assertThat(machines.plainHttpClient("host1")
+                        .push("/job/early", "value 1\n")
+                        .status())
                 .isEqualTo(200);
         assertThat(machines.run("host2", "curl -sS host1:9192").output()).containsIgnoringCase("connect to");
 

@@ -2,9 +2,9 @@ package dev.quorumgate.clustertests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Shell;
-import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -175,7 +175,8 @@ class TestScriptTest {
 
     @Test
     void rejectsUnknownOrMultipleTestAreas() throws Exception {
-        assertThat(runScript(1, "--long", "fault")).contains("there is no area 'fault'; the areas are: slow faults rest");
+        assertThat(runScript(1, "--long", "fault"))
+                .contains("there is no area 'fault'; the areas are: slow faults rest");
         assertThat(runScript(1, "--long", "faults", "slow")).contains("either one area or test classes");
         assertThat(runScript(1, "--rest", "faults")).contains("--rest takes neither");
         assertThat(root.resolve("calls")).doesNotExist();

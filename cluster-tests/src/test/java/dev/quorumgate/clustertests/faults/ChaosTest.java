@@ -7,8 +7,8 @@ import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import dev.quorumgate.clustertests.harness.machine.DnsNetwork;
+import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import dev.quorumgate.clustertests.history.PushLoad;
@@ -31,9 +31,9 @@ import org.junit.jupiter.api.Timeout;
  * Goal: all guarantees hold through successive faults on random nodes. No push to a node with a quorum fails, no
  * acknowledged push is lost, no scrape is incorrect, and the nodes converge.
  *
- * <p>Method: injects a seeded sequence of {@link FaultInjector}, and heals each before the next. One workload pushes to the
- * nodes that have a quorum, another pushes to all nodes, and all nodes are scraped. {@code -Dchaos.seed=N} repeats a
- * sequence, but not its timing relative to the workloads. {@code scripts/chaos} runs the test for any duration.
+ * <p>Method: injects a seeded sequence of {@link FaultInjector}, and heals each before the next. One workload pushes to
+ * the nodes that have a quorum, another pushes to all nodes, and all nodes are scraped. {@code -Dchaos.seed=N} repeats
+ * a sequence, but not its timing relative to the workloads. {@code scripts/chaos} runs the test for any duration.
  */
 @ClusterTest
 class ChaosTest {
@@ -48,8 +48,8 @@ class ChaosTest {
     void staysAvailableAndConsistentThroughRandomFaults(TestRun run) throws Exception {
         assumeTrue(Shell.isOnPath("strace"), "skipped: the program 'strace' is missing");
         Random random = new Random(Long.getLong("chaos.seed", 1));
-        Instant end =
-                Instant.now().plus(Duration.ofMinutes(Long.parseLong(System.getProperty("chaos.minutes", DEFAULT_MINUTES))));
+        Instant end = Instant.now()
+                .plus(Duration.ofMinutes(Long.parseLong(System.getProperty("chaos.minutes", DEFAULT_MINUTES))));
         NamespaceNetwork network = NamespaceNetwork.create(run);
         DnsNetwork names = new DnsNetwork(run, network);
         FaultyDisks faultyDisks = FaultyDisks.create(run);
@@ -67,17 +67,19 @@ class ChaosTest {
         cluster.startAll();
         cluster.awaitAllReady();
         Scenario scenario = Scenario.start(run, cluster);
-        FaultInjector faults = new FaultInjector(run, cluster, network, names, faultyDisks, disks, scenario.scrapeMonitor(), random);
+        FaultInjector faults =
+                new FaultInjector(run, cluster, network, names, faultyDisks, disks, scenario.scrapeMonitor(), random);
         PushLoad quorumLoad = scenario.startLoad(cluster.allNodes());
         PushLoad bestEffortLoad = scenario.startBestEffortLoad(cluster.allNodes());
-        ShortRuns shortRuns =
-                new ShortRuns(cluster.allNodes().stream().map(ClusterNode::gateway).toList());
+        ShortRuns shortRuns = new ShortRuns(
+                cluster.allNodes().stream().map(ClusterNode::gateway).toList());
         run.addCleanup(shortRuns::close);
         Map<FaultInjector.Kind, Integer> counts = new EnumMap<>(FaultInjector.Kind.class);
 
         while (Instant.now().isBefore(end)) {
             FaultInjector.Kind kind = KINDS.get(random.nextInt(KINDS.size()));
-            ClusterNode victim = cluster.allNodes().get(random.nextInt(cluster.allNodes().size()));
+            ClusterNode victim =
+                    cluster.allNodes().get(random.nextInt(cluster.allNodes().size()));
             int faultPushes = random.nextInt(PUSHES_PER_FAULT_MAX);
             run.logNote(Instant.now() + " " + kind + " " + victim);
             if (kind.stopsAllPushes()) {

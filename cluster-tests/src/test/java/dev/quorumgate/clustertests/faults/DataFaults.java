@@ -2,14 +2,14 @@ package dev.quorumgate.clustertests.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.limits.DataShapes;
-import dev.quorumgate.clustertests.limits.ReadWorkload;
 import dev.quorumgate.clustertests.limits.ManyGroups;
+import dev.quorumgate.clustertests.limits.ReadWorkload;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -12,9 +13,8 @@ import dev.quorumgate.clustertests.harness.OlderBuild;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
-import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import dev.quorumgate.clustertests.harness.machine.DnsNetwork;
+import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.harness.shipped.Balancers;
 import java.io.IOException;
@@ -202,7 +202,8 @@ final class DegradableCluster {
             for (ClusterNode sender : lossy.contains(node) ? cluster.nodesExcept(node) : lossy) {
                 network.dropPackets(
                         node,
-                        "ip saddr %s numgen random mod 100 < %d".formatted(names.peerAddress(sender), fault.lossPercent()));
+                        "ip saddr %s numgen random mod 100 < %d"
+                                .formatted(names.peerAddress(sender), fault.lossPercent()));
             }
         }
         return () -> {

@@ -13,7 +13,11 @@ import java.util.Optional;
  * @param failuresMax the number of pushes that may fail at each target
  */
 record Degradation(
-        List<Integer> syncMillis, int lossPercent, List<InitialRole> lossy, Optional<InitialRole> victim, int failuresMax) {
+        List<Integer> syncMillis,
+        int lossPercent,
+        List<InitialRole> lossy,
+        Optional<InitialRole> victim,
+        int failuresMax) {
     /** The role of a member before the fault. */
     enum InitialRole {
         LEADER,

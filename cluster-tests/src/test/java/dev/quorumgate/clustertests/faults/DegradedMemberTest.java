@@ -1,10 +1,11 @@
 package dev.quorumgate.clustertests.faults;
 
-import static dev.quorumgate.clustertests.faults.Degradation.slowFsync;
 import static dev.quorumgate.clustertests.faults.Degradation.packetLoss;
+import static dev.quorumgate.clustertests.faults.Degradation.slowFsync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.faults.Degradation.InitialRole;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClassArchive;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -12,7 +13,6 @@ import dev.quorumgate.clustertests.harness.Exposition;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
 import dev.quorumgate.clustertests.history.TimedPushes;
@@ -139,7 +139,8 @@ class DegradedMemberTest {
             fault.victim().get().selectFrom(nodes).kill();
         }
         pushEachSecond(targets, RECOVERY_TIME.multipliedBy(2));
-        run.logNote(fault + ": " + targets.stream().map(TimedPushes::awaitSummary).toList());
+        run.logNote(
+                fault + ": " + targets.stream().map(TimedPushes::awaitSummary).toList());
         heal.run();
         cluster.nodes().startAll();
         cluster.nodes().awaitAllReady();
@@ -172,9 +173,10 @@ class DegradedMemberTest {
                 ? cluster.nodes().leader()
                 : cluster.nodes().followers().get(0);
         // NO_DNS kills the victim, so the finding names a survivor.
-        ClusterNode reportedNode = testCase.failure() == PartialFailure.NO_DNS ? cluster.unaffectedMember(victim) : victim;
-        String finding =
-                "(?=.*\\b" + reportedNode + "\\b).*" + Pattern.quote(testCase.failure().cause()) + ".*";
+        ClusterNode reportedNode =
+                testCase.failure() == PartialFailure.NO_DNS ? cluster.unaffectedMember(victim) : victim;
+        String finding = "(?=.*\\b" + reportedNode + "\\b).*"
+                + Pattern.quote(testCase.failure().cause()) + ".*";
         SoftAssertions softly = new SoftAssertions();
 
         FaultInjector.Action heal = cluster.inject(testCase.failure(), victim);
@@ -204,7 +206,8 @@ class DegradedMemberTest {
         load.awaitMorePushes(PUSHES);
         Await.untilAsserted(
                 "doctor sees that the cause has ended",
-                () -> assertThat(cluster.doctorFindings(cluster.unaffectedMember(victim))).noneMatch(each -> each.matches(finding)));
+                () -> assertThat(cluster.doctorFindings(cluster.unaffectedMember(victim)))
+                        .noneMatch(each -> each.matches(finding)));
 
         softly.check(scenario::stopAndVerify);
         softly.assertThat(pushes.failuresStartedAfter(start.plus(RECOVERY_TIME)))

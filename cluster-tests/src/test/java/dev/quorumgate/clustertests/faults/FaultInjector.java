@@ -2,15 +2,15 @@ package dev.quorumgate.clustertests.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
-import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import dev.quorumgate.clustertests.harness.machine.DnsNetwork;
+import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import dev.quorumgate.clustertests.history.ScrapeMonitor;
@@ -279,7 +279,8 @@ final class FaultInjector {
         long waitsBefore = countTermWriteFailures(List.of(victim));
         disk.fill();
         Await.until(
-                victim + " stops or waits", () -> !victim.isRunning() || countTermWriteFailures(List.of(victim)) > waitsBefore);
+                victim + " stops or waits",
+                () -> !victim.isRunning() || countTermWriteFailures(List.of(victim)) > waitsBefore);
         return () -> {
             disk.free();
             restartUntilReady(List.of(victim));
@@ -368,7 +369,8 @@ final class FaultInjector {
             ClusterNode replacement = cluster.addJoiningNodeAt(victim.address(), victim.storage(), victim.name());
             replacement.start();
             replacement.log().awaitMessage("quorumgate member replace " + victim.name());
-            cli.runChecked("member", "replace", victim.name(), cluster.memberSpec(victim), "--wait=30s", "--timeout=60s");
+            cli.runChecked(
+                    "member", "replace", victim.name(), cluster.memberSpec(victim), "--wait=30s", "--timeout=60s");
             scrapeMonitor.add(replacement);
         };
     }

@@ -2,13 +2,13 @@ package dev.quorumgate.clustertests.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.NodeLog;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
 import java.io.IOException;
@@ -55,7 +55,8 @@ class KillTest {
 
         member.kill();
         Await.until(
-                "the leader warns of the member", () -> lastReachabilityLine(log).contains("does not respond"));
+                "the leader warns of the member",
+                () -> lastReachabilityLine(log).contains("does not respond"));
         member.start();
         Await.until(
                 "the leader reports its return", () -> lastReachabilityLine(log).contains("is responding again"));

@@ -2,6 +2,7 @@ package dev.quorumgate.clustertests.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -9,7 +10,6 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
@@ -174,7 +174,8 @@ class LostLinkTest {
     private static void partitionAndHeal(NamespaceNetwork network, ClusterNode follower) throws Exception {
         network.isolate(follower);
         Instant end = Instant.now().plus(PARTITION_TIME);
-        Await.until("the cut has lasted for " + PARTITION_TIME, () -> Instant.now().isAfter(end));
+        Await.until(
+                "the cut has lasted for " + PARTITION_TIME, () -> Instant.now().isAfter(end));
         network.heal();
     }
 }

@@ -2,13 +2,13 @@ package dev.quorumgate.clustertests.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import java.time.Duration;
 import java.time.Instant;
@@ -86,7 +86,8 @@ class PendingPushTest {
         network.cutOneWay(cluster.followers().get(1), follower);
         network.cutOneWay(leader, follower);
         CompletableFuture<Response> push = follower.gateway().pushAsync("/job/held", "held 2\n");
-        Await.until("the leader has applied the push", () -> scrapeValue(leader, "held{instance=\"\",job=\"held\"}") == 2);
+        Await.until(
+                "the leader has applied the push", () -> scrapeValue(leader, "held{instance=\"\",job=\"held\"}") == 2);
         assertThat(push).as("the answer, which cannot have arrived").isNotDone();
         // The scrape blocks until its timeout, which outlasts one push attempt. After that, the response to the first
         // attempt is ignored even if it arrives.
@@ -132,7 +133,9 @@ class PendingPushTest {
             String labels = "{instance=\"\",job=\"" + pending.job + "\"}";
             assertThat(scrape.value("held" + labels)).isEqualTo(1);
             assertThat(scrape.value("push_time_seconds" + labels))
-                    .isBetween(toEpochSeconds(pending.sent) - RESOLUTION, toEpochSeconds(pending.completed.join()) + RESOLUTION);
+                    .isBetween(
+                            toEpochSeconds(pending.sent) - RESOLUTION,
+                            toEpochSeconds(pending.completed.join()) + RESOLUTION);
         });
     }
 

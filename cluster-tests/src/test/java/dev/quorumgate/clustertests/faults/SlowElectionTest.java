@@ -10,7 +10,10 @@ import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Goal: members elect a leader although storing a vote takes longer than the election timeout. {@link DegradedMemberTest} has more cases. */
+/**
+ * Goal: members elect a leader although storing a vote takes longer than the election timeout.
+ * {@link DegradedMemberTest} has more cases.
+ */
 @ClusterTest
 class SlowElectionTest {
     @Test

@@ -2,11 +2,11 @@ package dev.quorumgate.clustertests.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.SlowDisk;
 import dev.quorumgate.clustertests.harness.machine.SlowLinks;
 import dev.quorumgate.clustertests.history.PushLoad;
@@ -28,7 +28,8 @@ class SlowMemberTest {
     /** Uses a healthy follower as the CPU baseline, because both followers do the same work in the same period. */
     @Test
     void followerWithSlowDiskStaysReadyWithoutExcessCpu(TestRun run) throws Exception {
-        TestCluster cluster = run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
+        TestCluster cluster =
+                run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
 
         ClusterNode slow = cluster.node("n3");
         if (cluster.leader().equals(slow)) {

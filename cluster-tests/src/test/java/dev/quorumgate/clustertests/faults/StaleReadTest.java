@@ -166,9 +166,14 @@ class StaleReadTest {
 
         scenario.stop();
         run.logNote("Ratis alone: %d of %d scrapes were stale after %d rounds"
-                .formatted(scenario.history().invalidScrapeCount(), scenario.history().scrapeCount(), rounds));
+                .formatted(
+                        scenario.history().invalidScrapeCount(),
+                        scenario.history().scrapeCount(),
+                        rounds));
         scenario.history().firstViolations().forEach(run::logNote);
-        assertThat(scenario.history().invalidScrapeCount()).as("stale reads found").isPositive();
+        assertThat(scenario.history().invalidScrapeCount())
+                .as("stale reads found")
+                .isPositive();
     }
 
     private static void runRound(Scenario scenario, PushLoad load, TestCluster cluster, Fault fault) throws Exception {

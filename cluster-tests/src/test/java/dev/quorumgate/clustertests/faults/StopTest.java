@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.faults;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -10,7 +11,6 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.proxy.LoadBalancer;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
@@ -45,7 +45,8 @@ class StopTest {
     @Test
     @Tag("long")
     void leaderTransfersLeadershipBeforeStopping(TestRun run) throws Exception {
-        TestCluster cluster = run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
+        TestCluster cluster =
+                run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
         ClusterNode leader = cluster.leader();
         Scenario scenario = Scenario.start(run, cluster);
         PushLoad load = scenario.startLoad(cluster.nodesExcept(leader));
@@ -101,7 +102,8 @@ class StopTest {
     void noPushFailsThroughLoadBalancerDuringRollingRestart(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().flags("--shutdown.delay=3s").start();
         Scenario scenario = Scenario.start(run, cluster);
-        PushLoad load = scenario.startLoad(LoadBalancer.startRoundRobin(run, cluster.allNodes()).gateway());
+        PushLoad load = scenario.startLoad(
+                LoadBalancer.startRoundRobin(run, cluster.allNodes()).gateway());
         load.awaitMorePushes(PUSHES_PER_PHASE);
 
         for (ClusterNode node : cluster.allNodes()) {

@@ -3,13 +3,13 @@ package dev.quorumgate.clustertests.features;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientSettings;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
@@ -107,11 +107,12 @@ class ClusterAggregationTest {
                 2,
                 "py_duration_seconds_sum",
                 12);
-        increases.forEach((series, expected) -> assertThat(prometheus.queryValue(buildIncreaseQuery(prometheus, series, series)))
-                .as(series)
-                .isCloseTo(expected, within(0.01)));
-        assertThat(prometheus.queryValue(
-                        "histogram_count(" + buildIncreaseQuery(prometheus, "java_native_bytes", "java_records_total") + ")"))
+        increases.forEach(
+                (series, expected) -> assertThat(prometheus.queryValue(buildIncreaseQuery(prometheus, series, series)))
+                        .as(series)
+                        .isCloseTo(expected, within(0.01)));
+        assertThat(prometheus.queryValue("histogram_count("
+                        + buildIncreaseQuery(prometheus, "java_native_bytes", "java_records_total") + ")"))
                 .isCloseTo(6, within(0.01));
     }
 
@@ -144,7 +145,8 @@ class ClusterAggregationTest {
         cluster.awaitAllReady();
 
         for (String protocol : List.of("PrometheusText0.0.4", "OpenMetricsText1.0.0", "PrometheusProto")) {
-            Prometheus prometheus = Prometheus.startWithProtocol(run, node.address().http(), protocol);
+            Prometheus prometheus =
+                    Prometheus.startWithProtocol(run, node.address().http(), protocol);
             prometheus.awaitAllTargetsUp();
             for (String series : List.of("c_total", "h_count", "h_sum", "h_bucket{le!=\"+Inf\"}")) {
                 assertThat(prometheus.query(series).stream()
@@ -204,7 +206,8 @@ class ClusterAggregationTest {
                 ClusterNode replacement = cluster.addJoiningNode("n4");
                 replacement.start();
                 cluster.cli()
-                        .runChecked("member", "replace", "n3", replacement.address().toMemberSpec("n4"), "--wait=60s");
+                        .runChecked(
+                                "member", "replace", "n3", replacement.address().toMemberSpec("n4"), "--wait=60s");
                 assertThat(cluster.allNodes().stream().flatMap(node -> node.log().lines().stream()))
                         .anyMatch(line ->
                                 line.contains("action=members user=(anonymous) source=") && line.contains("127.0.0.1"));
@@ -232,7 +235,8 @@ class ClusterAggregationTest {
      * does not extrapolate.
      */
     private static String buildIncreaseQuery(Prometheus prometheus, String series, String rangeSeries) {
-        List<Prometheus.Sample> samples = prometheus.queryHistory(rangeSeries).get(0).samples();
+        List<Prometheus.Sample> samples =
+                prometheus.queryHistory(rangeSeries).get(0).samples();
         long last = samples.get(samples.size() - 1).millis();
         return "increase(" + series + "[" + (last - samples.get(0).millis() + 1) + "ms] @ "
                 + BigDecimal.valueOf(last, 3) + ")";

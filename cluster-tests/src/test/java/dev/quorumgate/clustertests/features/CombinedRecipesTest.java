@@ -2,6 +2,7 @@ package dev.quorumgate.clustertests.features;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Cli;
@@ -10,7 +11,6 @@ import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientSettings;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
@@ -91,7 +91,8 @@ class CombinedRecipesTest {
         cli = Cli.of(run, List.of(address.admin()));
         cli.runChecked("health", "--wait=60s");
         cli.applyRules(findInManual("clustering.md", "Start a cluster", "echo '(access: .*)'") + "\n");
-        environment.putAll(ClientSettings.withTlsAndAuth(url, ca, "batch:secret").environment());
+        environment.putAll(
+                ClientSettings.withTlsAndAuth(url, ca, "batch:secret").environment());
     }
 
     @Test
@@ -145,10 +146,12 @@ class CombinedRecipesTest {
                         + Guide.readCodeBlock(PUSHING, "Java", "java")
                                 .replace(
                                         ".build()",
-                                        credentialsSnippet("Java") + findInManual(PUSHING, AUTHENTICATION, "`(\\.scheme.*?)`")
+                                        credentialsSnippet("Java")
+                                                + findInManual(PUSHING, AUTHENTICATION, "`(\\.scheme.*?)`")
                                                 + ".build()"),
                 "push.js",
-                Guide.readCodeBlock(PUSHING, "Node.js", "js").replace("timeout:", credentialsSnippet("Node.js") + ", timeout:"));
+                Guide.readCodeBlock(PUSHING, "Node.js", "js")
+                        .replace("timeout:", credentialsSnippet("Node.js") + ", timeout:"));
         for (Map.Entry<String, String> program : programs.entrySet()) {
             runSender(program.getKey(), program.getValue().replace("db-1", program.getKey()));
             expectedValues.put("etl_rows{job='etl',instance='" + program.getKey() + "'}", 42);
@@ -217,8 +220,10 @@ class CombinedRecipesTest {
                 "exporter", "Exporter", new ClientSettings(url, environment), "PROMETHEUS_PROTOBUF", "push");
         assertThat(java.exitCode()).as(java.output()).isZero();
         push("legacy", "# TYPE retries counter\nretries 3");
-        expectedValues.putAll(Map.of("java_size_bytes_bucket{le='100.0'}", 1, "java_native_bytes_count", 3, "retries", 3));
-        expectedTypes.putAll(Map.of("java_size_bytes", "histogram", "java_duration_seconds", "summary", "retries", "counter"));
+        expectedValues.putAll(
+                Map.of("java_size_bytes_bucket{le='100.0'}", 1, "java_native_bytes_count", 3, "retries", 3));
+        expectedTypes.putAll(
+                Map.of("java_size_bytes", "histogram", "java_duration_seconds", "summary", "retries", "counter"));
     }
 
     private void limitCardinality() throws Exception {
@@ -244,7 +249,8 @@ class CombinedRecipesTest {
         for (String session : List.of("a", "b")) {
             runSender(
                     "export.py",
-                    Guide.readCodeBlock(OTLP, SDK, "python").replace("add(42)", "add(42, {'session.id': '" + session + "'})"),
+                    Guide.readCodeBlock(OTLP, SDK, "python")
+                            .replace("add(42)", "add(42, {'session.id': '" + session + "'})"),
                     Map.of(
                             "OTEL_SERVICE_NAME",
                             "shop",
@@ -258,7 +264,8 @@ class CombinedRecipesTest {
         for (int bound : List.of(5, 10)) {
             runShell("OTEL_SERVICE_NAME=go " + ClientTools.fetchProgram("otelgo") + " -bound " + bound);
         }
-        assertThat(runShell("curl -fsS -u admin:secret '" + url + "/job?name=go'")).contains("the total has buckets");
+        assertThat(runShell("curl -fsS -u admin:secret '" + url + "/job?name=go'"))
+                .contains("the total has buckets");
         expectedValues.put("step_count{job='go'}", 2);
         expectedTypes.put("step", "histogram");
     }
@@ -272,7 +279,9 @@ class CombinedRecipesTest {
                         .replace("ca.crt", ca.toString())
                         .replace("localhost:4317", "127.0.0.1:" + FreePorts.allocate())
                         .replace("localhost:4318", collector));
-        run.newProcess("collector", List.of(ClientTools.fetchProgram("otelcol").toString(), "--config=" + configuration))
+        run.newProcess(
+                        "collector",
+                        List.of(ClientTools.fetchProgram("otelcol").toString(), "--config=" + configuration))
                 .start();
         Await.until(
                 "the Collector listens",
@@ -305,7 +314,8 @@ class CombinedRecipesTest {
 
     private Prometheus startPrometheus(String name, String setting, List<String> flags) throws Exception {
         String tls = findInManual(MONITORING, AUTHENTICATION, "`(scheme: .*?)`") + "\n    "
-                + findInManual(MONITORING, AUTHENTICATION, "`(tls_config: .*?)`").replace("FILE", ca.toString());
+                + findInManual(MONITORING, AUTHENTICATION, "`(tls_config: .*?)`")
+                        .replace("FILE", ca.toString());
         String configuration = Guide.readCodeBlock(MONITORING, AUTHENTICATION, "yaml")
                 .replace(
                         "alerts.yml",
@@ -315,7 +325,12 @@ class CombinedRecipesTest {
                         writeWithNodeAddress("password", "secret").toString())
                 .replace("static_configs:", String.join("\n    ", tls, setting, "static_configs:"));
         return Prometheus.start(
-                run, name, List.of(), writeWithNodeAddress(name + ".yml", configuration), "127.0.0.1:" + FreePorts.allocate(), flags);
+                run,
+                name,
+                List.of(),
+                writeWithNodeAddress(name + ".yml", configuration),
+                "127.0.0.1:" + FreePorts.allocate(),
+                flags);
     }
 
     private static void awaitValues(Prometheus server, Map<String, Integer> expected) {

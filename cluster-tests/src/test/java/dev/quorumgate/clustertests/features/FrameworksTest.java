@@ -103,7 +103,8 @@ class FrameworksTest {
         Recipe recipe = Recipe.start(run, "Flink with the Pushgateway reporter", "config.yaml");
         NodeProcess flink = recipe.startFlink(run);
 
-        recipe.await("all rows are counted", () -> recipe.sumSeries("flink_taskmanager_job_task_operator_rows") == 1000);
+        recipe.await(
+                "all rows are counted", () -> recipe.sumSeries("flink_taskmanager_job_task_operator_rows") == 1000);
         assertThat(recipe.sumSeries("flink_taskmanager_job_task_operator_rowSize_count"))
                 .isEqualTo(1000);
         flink.kill();
@@ -119,11 +120,13 @@ class FrameworksTest {
         recipe.startFlink(run);
 
         recipe.await(
-                "all rows are counted", () -> recipe.sumSeries("flink_taskmanager_job_task_operator_rows_total") >= 1000);
+                "all rows are counted",
+                () -> recipe.sumSeries("flink_taskmanager_job_task_operator_rows_total") >= 1000);
         double lastPushTime = recipe.sumSeries("push_time_seconds");
         recipe.await("Flink has exported twice more", () -> recipe.sumSeries("push_time_seconds") > lastPushTime + 15);
 
-        assertThat(recipe.sumSeries("flink_taskmanager_job_task_operator_rows_total")).isEqualTo(1000);
+        assertThat(recipe.sumSeries("flink_taskmanager_job_task_operator_rows_total"))
+                .isEqualTo(1000);
         assertThat(recipe.sumSeries("flink_taskmanager_job_task_operator_rowSize_count"))
                 .isEqualTo(1000);
         assertThat(recipe.sumSeries("flink_taskmanager_job_task_operator_rowSize_sum"))

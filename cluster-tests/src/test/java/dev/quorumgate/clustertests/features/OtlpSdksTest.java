@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.features;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -12,7 +13,6 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.proxy.ResponseDropper;
@@ -211,7 +211,8 @@ class OtlpSdksTest {
         assertThat(backend.queryHistory(TOTALS_SELECTOR))
                 .allSatisfy(
                         series -> assertThat(series.samples().get(0).value()).isZero());
-        assertThat(backend.queryValue("increase(rows_total{table='orders'}[5m])")).isGreaterThanOrEqualTo(6);
+        assertThat(backend.queryValue("increase(rows_total{table='orders'}[5m])"))
+                .isGreaterThanOrEqualTo(6);
     }
 
     /**
@@ -237,8 +238,8 @@ class OtlpSdksTest {
                 "");
     }
 
-    private static String startHaProxy(TestRun run, TestCluster cluster, List<Integer> grpcPorts, ResponseDropper dropper)
-            throws IOException {
+    private static String startHaProxy(
+            TestRun run, TestCluster cluster, List<Integer> grpcPorts, ResponseDropper dropper) throws IOException {
         String address = "127.0.0.1:" + FreePorts.allocate();
         List<String> command = new ArrayList<>(
                 List.of("env", "BALANCER=" + address, "BALANCER_METRICS=127.0.0.1:" + FreePorts.allocate()));

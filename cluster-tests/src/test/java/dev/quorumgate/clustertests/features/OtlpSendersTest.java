@@ -2,12 +2,12 @@ package dev.quorumgate.clustertests.features;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Browser;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
@@ -54,7 +54,8 @@ class OtlpSendersTest {
     void forkedWorkersProduceCorrectTotalOrWarning(TestRun run) throws Exception {
         Gateway node = run.cluster().nodes(1).start().leader().gateway();
 
-        List<String> withProcessDetector = new ArrayList<>(List.of("env", "OTEL_EXPERIMENTAL_RESOURCE_DETECTORS=process"));
+        List<String> withProcessDetector =
+                new ArrayList<>(List.of("env", "OTEL_EXPERIMENTAL_RESOURCE_DETECTORS=process"));
         withProcessDetector.addAll(ClientTools.pythonWorkersCommand("otel-python-new", "workers.py"));
 
         export(node, ClientTools.pythonWorkersCommand("otel-python-new", "pool.py"), "before", "cumulative", "");
@@ -69,7 +70,8 @@ class OtlpSendersTest {
                         "job=\"named\"} 110\n",
                         "job=\"deltas\"} 110\n",
                         "job=\"unnamed\"} 1110\n");
-        assertThat(fetchWithCurl(node, "/api/v2/jobs?job=unnamed")).contains("a value that this one has inherited counts again");
+        assertThat(fetchWithCurl(node, "/api/v2/jobs?job=unnamed"))
+                .contains("a value that this one has inherited counts again");
         assertThat(fetchWithCurl(node, "/api/v2/jobs?job=old"))
                 .contains("as after a fork")
                 .doesNotContain("\"failing\"");
@@ -97,7 +99,8 @@ class OtlpSendersTest {
                 node.url() + "/v1/metrics");
 
         Await.untilAsserted(
-                "the export counts", () -> assertThat(fetchWithCurl(node, "/metrics")).containsPattern("clicks_total.* 7\n"));
+                "the export counts",
+                () -> assertThat(fetchWithCurl(node, "/metrics")).containsPattern("clicks_total.* 7\n"));
     }
 
     /** Each run records the value 3 in a histogram, once by OTLP export and once by push. */

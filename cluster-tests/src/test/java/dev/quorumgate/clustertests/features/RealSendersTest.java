@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Directories;
@@ -14,7 +15,6 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Borgmatic;
 import dev.quorumgate.clustertests.harness.programs.CronDaemon;
 import java.time.Duration;
@@ -65,7 +65,8 @@ class RealSendersTest {
         runCronOnce(run, cluster);
         Await.until(
                 "the job that never ran is overdue",
-                () -> stringField(requireJob(fetchJobs(gateway), "silent"), "state").equals("overdue"));
+                () -> stringField(requireJob(fetchJobs(gateway), "silent"), "state")
+                        .equals("overdue"));
 
         Map<String, JsonObject> jobs = fetchJobs(gateway);
         assertFailing(requireJob(jobs, "backup"), "exit_code", "exit code 1");
@@ -73,7 +74,8 @@ class RealSendersTest {
         assertFailing(requireJob(jobs, "borg"), "exit_code", "the job reported a failure");
         assertFailing(requireJob(jobs, "export"), "condition", "export_success is 0");
         assertFailing(requireJob(jobs, "typo"), "refused", "1,5");
-        assertThat(stringField(requireJob(jobs, "report").get("last_output"), "text")).contains("/no/such/report");
+        assertThat(stringField(requireJob(jobs, "report").get("last_output"), "text"))
+                .contains("/no/such/report");
         assertThat(runResults(requireJob(jobs, "cleanup"))).containsOnly("ok");
         assertThat(runResults(requireJob(jobs, "silent"))).containsOnly("missed");
         assertThat(gateway.scrapePushed().text())
@@ -125,7 +127,8 @@ class RealSendersTest {
      * Runs the cron daemon until each crontab line has run, and then kills it so that the run history stops changing.
      */
     private static void runCronOnce(TestRun run, TestCluster cluster) throws Exception {
-        Object[] urls = cluster.allNodes().stream().map(node -> node.gateway().url()).toArray();
+        Object[] urls =
+                cluster.allNodes().stream().map(node -> node.gateway().url()).toArray();
         NodeProcess cron = CronDaemon.start(run, CRONTAB.formatted(urls));
         Gateway gateway = cluster.leader().gateway();
         Awaitility.await("each line of the crontab has run")
@@ -148,7 +151,8 @@ class RealSendersTest {
         assertThat(stringField(job.get("last_failure"), "reason")).contains(reason);
     }
 
-    private static void assertJobsOnAllNodes(TestCluster cluster, Map<String, JsonObject> jobs, String when) throws Exception {
+    private static void assertJobsOnAllNodes(TestCluster cluster, Map<String, JsonObject> jobs, String when)
+            throws Exception {
         cluster.awaitAllReady();
         cluster.awaitEqualStates();
         for (ClusterNode node : cluster.allNodes()) {
@@ -171,8 +175,8 @@ class RealSendersTest {
     }
 
     private static void assertCliListsSameJobs(TestCluster cluster, Map<String, JsonObject> jobs) throws Exception {
-        Map<String, JsonObject> listed =
-                indexJobsByName(cluster.cli().runChecked("job", "list", "-o", "json").json());
+        Map<String, JsonObject> listed = indexJobsByName(
+                cluster.cli().runChecked("job", "list", "-o", "json").json());
         assertThat(listed.keySet()).containsExactlyElementsOf(jobs.keySet());
         jobs.forEach((name, job) -> {
             JsonObject row = requireJob(listed, name);

@@ -111,12 +111,14 @@ class RecipesTest {
             recipes.add(new Recipe("the script", List.of(shell), readCodeBlock("jobs.md", "sh")));
             recipes.add(new Recipe("the script", List.of(shell, "-e"), readCodeBlock("jobs.md", "sh")));
             recipes.add(new Recipe("the ping with a schedule", List.of(shell), readCodeBlock("schedules.md", "sh")));
-            recipes.add(new Recipe("the ping with a schedule", List.of(shell, "-e"), readCodeBlock("schedules.md", "sh")));
+            recipes.add(
+                    new Recipe("the ping with a schedule", List.of(shell, "-e"), readCodeBlock("schedules.md", "sh")));
             recipes.add(new Recipe("the CronJob", List.of(shell), readCronJobScript()));
             recipes.add(new Recipe(
                     "the line of the README",
                     List.of(shell),
-                    findFirstLine("../README.md", line -> line.contains("/ping/")).replace("sleep 1;", "backup.sh;")));
+                    findFirstLine("../README.md", line -> line.contains("/ping/"))
+                            .replace("sleep 1;", "backup.sh;")));
             recipes.add(new Recipe("the line of the API", List.of(shell), findBackupCommand("http-api.md")));
         }
         return recipes;

@@ -92,7 +92,8 @@ class RulesEditingTest {
     @Tag("long")
     @Test
     void editWithYesFlagDoesNotPromptAfterError() throws Exception {
-        Cli.Result result = cli.withEnv("EDITOR", "sed -i s/7/eight/").runInTerminal("quorumgate rules edit --yes", "n\n");
+        Cli.Result result =
+                cli.withEnv("EDITOR", "sed -i s/7/eight/").runInTerminal("quorumgate rules edit --yes", "n\n");
 
         assertThat(result.exitCode()).as("%s", result).isEqualTo(2);
         assertThat(result.out()).contains("saved in").doesNotContain("Edit again?");
@@ -172,7 +173,8 @@ class RulesEditingTest {
     @Tag("long")
     @Test
     void applyDoesNotPromptForHarmlessChange() throws Exception {
-        assertThat(applyInTerminal(EDITED, "quorumgate rules apply $FILE", "").out()).doesNotContain(PROMPT);
+        assertThat(applyInTerminal(EDITED, "quorumgate rules apply $FILE", "").out())
+                .doesNotContain(PROMPT);
         assertThat(fetchRules()).isEqualTo(EDITED);
     }
 

@@ -75,7 +75,8 @@ class RulesTest {
         Cli.Result dryRun = cli.runWithInput(lockout, "rules", "apply", "-", "--dry-run");
         assertThat(dryRun.exitCode()).isZero();
         assertThat(dryRun.err()).contains("\"ann\" cannot authenticate", "no user may scrape", "needs --yes");
-        assertThat(cli.runWithInput(lockout, "rules", "diff", "-").err()).contains("every client gets 403", "needs --yes");
+        assertThat(cli.runWithInput(lockout, "rules", "diff", "-").err())
+                .contains("every client gets 403", "needs --yes");
         assertThat(cli.runWithInput(lockout, "rules", "apply", "-").exitCode()).isEqualTo(6);
         assertThat(cli.runChecked("rules", "get").out()).isEqualTo("rules: []\n");
         cli.runChecked("rules", "apply", file.toString(), "--if-version=0");

@@ -213,7 +213,8 @@ public final class SampleJobs {
         BackupManifest manifest = new BackupManifest(
                 CLUSTER,
                 "n1",
-                new BackupManifest.Position(1, position.appliedIndex(), position.sequence(), position.timeNanos(), position.stateHash()),
+                new BackupManifest.Position(
+                        1, position.appliedIndex(), position.sequence(), position.timeNanos(), position.stateHash()),
                 view.byKey().size(),
                 view.seriesCount(),
                 now,

@@ -95,7 +95,8 @@ class SdkMatrixTest {
             Awaitility.await()
                     .atMost(RUN_GAP.multipliedBy(2))
                     .until(() -> Instant.now()
-                            .isAfter(Objects.requireNonNull(endTimes.get(sender)).plus(RUN_GAP)));
+                            .isAfter(
+                                    Objects.requireNonNull(endTimes.get(sender)).plus(RUN_GAP)));
             runSender(sender, Objects.requireNonNull(routes.get(sender.route)), "orders", "users", "invoices");
         }
         for (NodeProcess collector : collectors) {
@@ -106,8 +107,10 @@ class SdkMatrixTest {
                 Exposition.parse(gateway.scrapePushed().text()).samples();
         List<String> mismatches = senders.stream()
                 .flatMap(sender -> METRICS.stream()
-                        .filter(metric -> selectSamples(expected, sender, metric).isEmpty()
-                                || !selectSamples(scraped, sender, metric).equals(selectSamples(expected, sender, metric)))
+                        .filter(metric ->
+                                selectSamples(expected, sender, metric).isEmpty()
+                                        || !selectSamples(scraped, sender, metric)
+                                                .equals(selectSamples(expected, sender, metric)))
                         .map(metric -> "%s %s: %s instead of %s"
                                 .formatted(
                                         sender.job(),
@@ -159,7 +162,8 @@ class SdkMatrixTest {
         return selected;
     }
 
-    private static NodeProcess startCollector(TestRun run, String route, String address, Gateway gateway) throws Exception {
+    private static NodeProcess startCollector(TestRun run, String route, String address, Gateway gateway)
+            throws Exception {
         String manual = Files.readString(Build.root().resolve("docs/opentelemetry.md"))
                 .split("# Behind a Collector\n", 2)[1]
                 .split("```(yaml)?\n", 3)[1];
@@ -174,8 +178,8 @@ class SdkMatrixTest {
                                 route.equals("splitting")
                                         ? "batch: {send_batch_size: 2, send_batch_max_size: 2}"
                                         : "batch: {timeout: 10s}"));
-        NodeProcess collector =
-                run.newProcess(route, List.of(ClientTools.fetchProgram("otelcol").toString(), "--config=" + configuration));
+        NodeProcess collector = run.newProcess(
+                route, List.of(ClientTools.fetchProgram("otelcol").toString(), "--config=" + configuration));
         collector.start();
         Awaitility.await("the Collector listens")
                 .atMost(Duration.ofMinutes(1))

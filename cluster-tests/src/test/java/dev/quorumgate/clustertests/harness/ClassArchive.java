@@ -25,7 +25,8 @@ public final class ClassArchive {
             try {
                 // A JVM that cannot use the archive must start without a warning, because tests check the node's
                 // output.
-                options = List.of("-Xshare:auto", "-XX:SharedArchiveFile=" + createIfMissing(), "-Xlog:cds*=off:stderr");
+                options =
+                        List.of("-Xshare:auto", "-XX:SharedArchiveFile=" + createIfMissing(), "-Xlog:cds*=off:stderr");
             } catch (IOException e) {
                 throw new IllegalStateException("cannot make a class archive of the node", e);
             } catch (InterruptedException e) {
@@ -38,7 +39,8 @@ public final class ClassArchive {
 
     private static Path createIfMissing() throws IOException, InterruptedException {
         Path directory = Build.target().resolve("class-archive");
-        Path archive = directory.resolve("node-" + Build.nodeJarModifiedTime().toMillis() + "-" + Runtime.version() + ".jsa");
+        Path archive =
+                directory.resolve("node-" + Build.nodeJarModifiedTime().toMillis() + "-" + Runtime.version() + ".jsa");
         if (Files.exists(archive)) {
             return archive;
         }

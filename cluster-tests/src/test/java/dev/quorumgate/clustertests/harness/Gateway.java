@@ -81,8 +81,9 @@ public final class Gateway {
 
     /** Replaces a group with PUT, using the given content type. */
     public Response push(String group, String contentType, byte[] body) throws IOException, InterruptedException {
-        return send(
-                newRequest("/metrics" + group).header("Content-Type", contentType).PUT(BodyPublishers.ofByteArray(body)));
+        return send(newRequest("/metrics" + group)
+                .header("Content-Type", contentType)
+                .PUT(BodyPublishers.ofByteArray(body)));
     }
 
     /** Pushes with PUT, an idempotency key and the given request timeout. */

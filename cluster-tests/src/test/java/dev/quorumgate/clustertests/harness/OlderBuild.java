@@ -36,7 +36,8 @@ public final class OlderBuild implements Program {
         String root = repository.toString();
         Shell.Result commit =
                 Shell.run(List.of("git", "-C", root, "rev-parse", "--verify", "--quiet", revision + "^{commit}"));
-        Prerequisites.require(commit.succeeded(), "the history of '" + root + "' has no revision " + revision, environment);
+        Prerequisites.require(
+                commit.succeeded(), "the history of '" + root + "' has no revision " + revision, environment);
         Path checkout = builds.resolve(commit.output().strip());
         if (!Files.exists(checkout)) {
             Path unfinished = checkout.resolveSibling("unfinished");

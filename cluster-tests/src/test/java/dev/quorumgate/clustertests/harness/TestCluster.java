@@ -106,8 +106,8 @@ public final class TestCluster {
                 addresses.put("n" + i, network.addNode("n" + i));
             }
             String members = addresses.entrySet().stream()
-                    .map(entry ->
-                            network.advertisedAddress(entry.getKey(), entry.getValue()).toMemberSpec(entry.getKey()))
+                    .map(entry -> network.advertisedAddress(entry.getKey(), entry.getValue())
+                            .toMemberSpec(entry.getKey()))
                     .collect(Collectors.joining(","));
             Map<String, ClusterNode> nodes = new TreeMap<>();
             for (Map.Entry<String, NodeAddress> entry : addresses.entrySet()) {
@@ -127,8 +127,8 @@ public final class TestCluster {
         /** Starts a single-node cluster. A distinct node name lets it coexist with the test's other clusters. */
         public ClusterNode startSingle(String name) throws IOException, InterruptedException {
             NodeAddress address = network.addNode(name);
-            ClusterNode node =
-                    createInitialMember(name, address, network.advertisedAddress(name, address).toMemberSpec(name));
+            ClusterNode node = createInitialMember(
+                    name, address, network.advertisedAddress(name, address).toMemberSpec(name));
             node.start();
             awaitReady(node);
             return node;
@@ -146,7 +146,12 @@ public final class TestCluster {
          * @param host the name of the node's host in the network
          */
         private ClusterNode createNode(
-                String name, String processName, String host, NodeAddress address, Path storage, List<String> membership) {
+                String name,
+                String processName,
+                String host,
+                NodeAddress address,
+                Path storage,
+                List<String> membership) {
             List<String> command = new ArrayList<>(network.commandPrefix(host));
             command.addAll(nodePrefixes.getOrDefault(host, List.of()));
             command.addAll(program.command(run.tempDirectory(processName)));
@@ -171,7 +176,13 @@ public final class TestCluster {
      */
     public ClusterNode addJoiningNode(String name, String... flags) throws IOException, InterruptedException {
         String processName = unusedProcessName(name);
-        return registerJoiningNode(name, processName, processName, builder.network.addNode(processName), builder.run.directory(processName), flags);
+        return registerJoiningNode(
+                name,
+                processName,
+                processName,
+                builder.network.addNode(processName),
+                builder.run.directory(processName),
+                flags);
     }
 
     /** Adds a replacement for the named node, with the given address and data directory. Does not start the node. */
@@ -181,7 +192,8 @@ public final class TestCluster {
 
     private ClusterNode registerJoiningNode(
             String name, String processName, String host, NodeAddress address, Path storage, String... extraFlags) {
-        String joinAddresses = runningNodes().stream().map(node -> node.address().admin()).collect(Collectors.joining(","));
+        String joinAddresses =
+                runningNodes().stream().map(node -> node.address().admin()).collect(Collectors.joining(","));
         List<String> membership = List.of(
                 "--cluster.join=" + joinAddresses,
                 "--cluster.listen-address=" + address.raft(),
@@ -235,7 +247,8 @@ public final class TestCluster {
     /** Returns a CLI with the endpoints of all running nodes. */
     public Cli cli() {
         return Cli.of(
-                builder.run, runningNodes().stream().map(node -> node.address().admin()).toList());
+                builder.run,
+                runningNodes().stream().map(node -> node.address().admin()).toList());
     }
 
     /** Creates the data directory of a stopped node from a backup. */

@@ -141,8 +141,10 @@ public final class History {
         }
 
         void run() {
-            bounds.acknowledged.forEach((series, minimum) -> checkAtLeast(series, minimum, "was acknowledged before it began"));
-            bounds.highestScraped.forEach((series, minimum) -> checkAtLeast(series, minimum, "had been shown before it began"));
+            bounds.acknowledged.forEach(
+                    (series, minimum) -> checkAtLeast(series, minimum, "was acknowledged before it began"));
+            bounds.highestScraped.forEach(
+                    (series, minimum) -> checkAtLeast(series, minimum, "had been shown before it began"));
             registers.forEach(this::checkValueWasSent);
             scrape.headers()
                     .firstValue("Quorumgate-Applied-Index")
@@ -175,8 +177,8 @@ public final class History {
             String hash = scrape.header("Quorumgate-State-Hash");
             String previousHash = hashes.putIfAbsent(index, hash);
             if (previousHash != null && !previousHash.equals(hash)) {
-                violations.add(
-                        "state hash %s at log index %d, where another scrape showed %s".formatted(hash, index, previousHash));
+                violations.add("state hash %s at log index %d, where another scrape showed %s"
+                        .formatted(hash, index, previousHash));
             }
         }
 
@@ -190,7 +192,10 @@ public final class History {
             long age = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - bounds.startNanos);
             return "scrape of %s, begun %d ms earlier: %s%s"
                     .formatted(
-                            node, age, violations.get(0), violations.size() == 1 ? "" : ", and " + (violations.size() - 1) + " more");
+                            node,
+                            age,
+                            violations.get(0),
+                            violations.size() == 1 ? "" : ", and " + (violations.size() - 1) + " more");
         }
     }
 }

@@ -1,8 +1,8 @@
 package dev.quorumgate.clustertests.history;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Response;
-import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

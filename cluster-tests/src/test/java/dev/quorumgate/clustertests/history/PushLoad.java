@@ -1,9 +1,9 @@
 package dev.quorumgate.clustertests.history;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Response;
-import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -196,7 +196,8 @@ public final class PushLoad {
 
         private void recordFailure(Register register, long value, Gateway target, String reason) {
             synchronized (failures) {
-                failures.add("push of " + value + " to " + register.groupPath() + " on " + target.url() + ": " + reason);
+                failures.add(
+                        "push of " + value + " to " + register.groupPath() + " on " + target.url() + ": " + reason);
             }
         }
     }

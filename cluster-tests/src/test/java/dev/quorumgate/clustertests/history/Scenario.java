@@ -38,7 +38,11 @@ public final class Scenario {
     private final List<PushLoad> loadsThatMayFail = new ArrayList<>();
 
     private Scenario(TestRun run, TestCluster cluster, Function<History, ScrapeMonitor> scrapeMonitor) {
-        this(run, () -> cluster.allNodes().stream().map(ClusterNode::log).toList(), cluster::awaitEqualStates, scrapeMonitor);
+        this(
+                run,
+                () -> cluster.allNodes().stream().map(ClusterNode::log).toList(),
+                cluster::awaitEqualStates,
+                scrapeMonitor);
     }
 
     private Scenario(
@@ -111,7 +115,8 @@ public final class Scenario {
         return startAndRegisterLoad(loadsThatMayFail, name, List.of(balancer), 0);
     }
 
-    private PushLoad startAndRegisterLoad(List<PushLoad> registry, String name, List<Gateway> targets, int paddingBytes) {
+    private PushLoad startAndRegisterLoad(
+            List<PushLoad> registry, String name, List<Gateway> targets, int paddingBytes) {
         PushLoad load = PushLoad.start(name + registry.size(), history, targets, paddingBytes);
         run.addCleanup(load::stop);
         registry.add(load);
@@ -206,10 +211,14 @@ public final class Scenario {
      */
     private static void checkPushTime(SoftAssertions softly, Register register, Exposition exposition) {
         Register.PushWindow window = register.lastPushWindow();
-        if (window != null && !register.hasUnknownOutcome() && register.lastAcknowledgedValue() == register.lastSentValue()) {
+        if (window != null
+                && !register.hasUnknownOutcome()
+                && register.lastAcknowledgedValue() == register.lastSentValue()) {
             softly.assertThat(exposition.value(register.pushTimeSeries()))
                     .as(register.pushTimeSeries())
-                    .isBetween(toEpochSeconds(window.lastSentValue()) - TOLERANCE_SECONDS, toEpochSeconds(window.responded()) + TOLERANCE_SECONDS);
+                    .isBetween(
+                            toEpochSeconds(window.lastSentValue()) - TOLERANCE_SECONDS,
+                            toEpochSeconds(window.responded()) + TOLERANCE_SECONDS);
         }
     }
 

@@ -1,9 +1,9 @@
 package dev.quorumgate.clustertests.history;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Response;
-import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

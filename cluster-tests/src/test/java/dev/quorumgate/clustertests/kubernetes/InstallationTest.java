@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.kubernetes.PushWorkload;
 import dev.quorumgate.clustertests.harness.kubernetes.Kubernetes;
+import dev.quorumgate.clustertests.harness.kubernetes.PushWorkload;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -129,7 +129,8 @@ class InstallationTest {
         Kubernetes cluster = Kubernetes.start(run, 1);
         String name = "pg-prometheus-pushgateway";
         cluster.run(String.join(" && ", Kubernetes.guideCommands("Install").subList(0, 2)));
-        cluster.run("install -D " + ClientTools.fetchProgram("pushgateway") + " $LAB/registry/pushgateway/bin/entrypoint");
+        cluster.run(
+                "install -D " + ClientTools.fetchProgram("pushgateway") + " $LAB/registry/pushgateway/bin/entrypoint");
         cluster.run("helm install pg cluster-tests/src/test/kubernetes/pushgateway-chart --wait --set kind=" + kind);
         List<String> pods = List.of(cluster.run("kubectl get pod -o 'jsonpath={.items[*].status.podIP}'")
                 .split(" "));
@@ -164,6 +165,7 @@ class InstallationTest {
     private static void awaitOutput(Kubernetes cluster, String line, String expectedSuffix) {
         await().atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofSeconds(1))
-                .untilAsserted(() -> assertThat(cluster.runUnchecked(line).output()).endsWith(expectedSuffix));
+                .untilAsserted(
+                        () -> assertThat(cluster.runUnchecked(line).output()).endsWith(expectedSuffix));
     }
 }

@@ -2,11 +2,11 @@ package dev.quorumgate.clustertests.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
-import dev.quorumgate.clustertests.harness.kubernetes.PushWorkload;
 import dev.quorumgate.clustertests.harness.kubernetes.Kubernetes;
+import dev.quorumgate.clustertests.harness.kubernetes.PushWorkload;
 import dev.quorumgate.clustertests.harness.shipped.Guide;
 import java.nio.file.Files;
 import java.nio.file.Path;

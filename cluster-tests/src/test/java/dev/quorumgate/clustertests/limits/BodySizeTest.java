@@ -2,13 +2,13 @@ package dev.quorumgate.clustertests.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
@@ -63,7 +63,10 @@ class BodySizeTest {
             if (!cluster.leader().name().equals(leader)) {
                 cluster.cli().runChecked("leader", "transfer", leader);
             }
-            assertThat(cluster.node("n1").gateway().push("/job/a", randomBody(5)).status())
+            assertThat(cluster.node("n1")
+                            .gateway()
+                            .push("/job/a", randomBody(5))
+                            .status())
                     .as("led by " + leader)
                     .isEqualTo(200);
 

@@ -3,9 +3,9 @@ package dev.quorumgate.clustertests.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.Build;
-import dev.quorumgate.clustertests.harness.RequestBurst;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.RequestBurst;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.machine.MemoryLimit;
@@ -39,7 +39,8 @@ final class BurstFixtures {
     static TestCluster.Builder clusterBuilderWith256Mib(TestRun run, int nodes) {
         TestCluster.Builder builder = clusterBuilder(run, nodes);
         for (int node = 1; node <= nodes; node++) {
-            builder.commandPrefix("n" + node, MemoryLimit.of(run, "n" + node, 256).commandPrefix());
+            builder.commandPrefix(
+                    "n" + node, MemoryLimit.of(run, "n" + node, 256).commandPrefix());
         }
         return builder;
     }
@@ -79,7 +80,8 @@ final class BurstFixtures {
                     "attributes":[{"key":"table","value":{"stringValue":"t%d"}}]}\
                     """.formatted(nowNanos, nowNanos + 1000, i));
         }
-        return RequestBurst.buildRequest("POST", "/v1/metrics", """
+        return RequestBurst.buildRequest(
+                "POST", "/v1/metrics", """
                 {"resourceMetrics":[{"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"etl"}},
                 {"key":"service.instance.id","value":{"stringValue":"%d"}}]},"scopeMetrics":[{"metrics":[{"name":"rows",
                 "sum":{"aggregationTemporality":2,"isMonotonic":true,"dataPoints":[%s]}}]}]}]}

@@ -2,15 +2,15 @@ package dev.quorumgate.clustertests.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.RequestBurst;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.RequestBurst;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.shipped.Balancers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +47,11 @@ class BurstTest {
                 .commandPrefix("n1", BurstFixtures.SMALL_HEAP)
                 .start();
 
-        BurstFixtures.assertAllGet200(run, BurstFixtures.addresses(cluster.allNodes()), 1800, client -> RequestBurst.buildPush(client, AUTH_HEADER));
+        BurstFixtures.assertAllGet200(
+                run,
+                BurstFixtures.addresses(cluster.allNodes()),
+                1800,
+                client -> RequestBurst.buildPush(client, AUTH_HEADER));
     }
 
     /** Every hundredth client sends a health check or a scrape instead of a push. */
@@ -77,7 +81,8 @@ class BurstTest {
     void acceptsBurstOfPushesPingsAndExportsIn256Mib(int nodes, TestRun run) throws Exception {
         TestCluster cluster = BurstFixtures.clusterBuilderWith256Mib(run, nodes).start();
 
-        BurstFixtures.assertAllGet200(run, BurstFixtures.addresses(cluster.allNodes()), CLIENTS, BurstFixtures::pushPingOrExportRequest);
+        BurstFixtures.assertAllGet200(
+                run, BurstFixtures.addresses(cluster.allNodes()), CLIENTS, BurstFixtures::pushPingOrExportRequest);
 
         assertThat(cluster.awaitEqualStates().text()).containsPattern("rows_total\\{.*} " + CLIENTS / 3 + "\n");
     }
@@ -101,11 +106,13 @@ class BurstTest {
      *
      * @param pause how long the node processes are suspended at the start of the burst
      */
-    private static void sendBurstThroughBalancer(String program, boolean hasTls, Duration pause, TestRun run) throws Exception {
+    private static void sendBurstThroughBalancer(String program, boolean hasTls, Duration pause, TestRun run)
+            throws Exception {
         Path tls = run.directory("tls");
         String config = writeWebConfig(run, USERS + (hasTls ? createTlsConfig(run, tls) : ""));
-        TestCluster cluster =
-                BurstFixtures.clusterBuilder(run, 3).flags(config, "--web.public-health").build();
+        TestCluster cluster = BurstFixtures.clusterBuilder(run, 3)
+                .flags(config, "--web.public-health")
+                .build();
         cluster.startAll();
         cluster.allNodes().forEach(node -> node.log().awaitMessage("is ready"));
         List<String> nodes =
@@ -132,7 +139,10 @@ class BurstTest {
         }
 
         BurstFixtures.assertAllGet200(
-                run, List.of(BurstFixtures.address(balancer)), CLIENTS, client -> RequestBurst.buildPush(client, AUTH_HEADER));
+                run,
+                List.of(BurstFixtures.address(balancer)),
+                CLIENTS,
+                client -> RequestBurst.buildPush(client, AUTH_HEADER));
     }
 
     /**
@@ -215,7 +225,8 @@ class BurstTest {
             other.kill();
         }
 
-        RequestBurst burst = RequestBurst.run(BurstFixtures.addresses(List.of(survivor)), 1400, RequestBurst::buildPush);
+        RequestBurst burst =
+                RequestBurst.run(BurstFixtures.addresses(List.of(survivor)), 1400, RequestBurst::buildPush);
 
         run.logNote("a burst: " + burst);
         assertThat(burst.responseCounts().keySet()).allMatch(response -> response.matches("(?s)50[34] .*"));

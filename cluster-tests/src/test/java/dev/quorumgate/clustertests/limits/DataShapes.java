@@ -90,7 +90,8 @@ public final class DataShapes {
             case SMALL_GROUPS ->
                 pushGroups(gateway, 10, i -> Map.of("job", "small" + i % 50, "instance", "host-" + id + "-" + i));
             case MANY_JOBS -> pushGroups(gateway, 1, i -> Map.of("job", "job-" + id + "-" + i));
-            case MIXED_LABEL_SETS -> pushGroups(gateway, 1 + random.nextInt(20), i -> randomGroupingLabels(id + "-" + i));
+            case MIXED_LABEL_SETS ->
+                pushGroups(gateway, 1 + random.nextInt(20), i -> randomGroupingLabels(id + "-" + i));
             case HUGE_GROUPS ->
                 pushText(
                         gateway,
@@ -119,7 +120,8 @@ public final class DataShapes {
                                 gateway,
                                 "long" + id,
                                 1,
-                                "# TYPE size histogram\n" + joinLines(2 * size, i -> "size_bucket{le=\"" + i + "\"} " + i)
+                                "# TYPE size histogram\n"
+                                        + joinLines(2 * size, i -> "size_bucket{le=\"" + i + "\"} " + i)
                                         + "size_sum 1\nsize_count " + 2 * size + "\n");
         };
     }

@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -10,7 +11,6 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -146,7 +146,8 @@ class FullHeapTest {
         // Only one follower gets the small heap, and only later: a full heap would make the cluster reject the pushes.
         Path options = Files.writeString(run.directory("jvm").resolve("options"), "");
         List.of("n1", "n2", "n3")
-                .forEach(name -> builder.commandPrefix(name, List.of("env", "_JAVA_OPTIONS=-XX:VMOptionsFile=" + options)));
+                .forEach(name ->
+                        builder.commandPrefix(name, List.of("env", "_JAVA_OPTIONS=-XX:VMOptionsFile=" + options)));
         TestCluster cluster = builder.start();
         Gateway leader = cluster.leader().gateway();
         ClusterNode follower = cluster.followers().get(0);
@@ -181,7 +182,8 @@ class FullHeapTest {
         Gateway gateway = cluster.node("n1").gateway();
         ReadWorkload reads = new ReadWorkload(gateway);
         pushAllGroups(gateway, 0);
-        long before = ReadWorkload.checksum(reads.openResponse(ReadWorkload.PUSHED_METRICS_PATH, ReadWorkload.TEXT, "identity"));
+        long before = ReadWorkload.checksum(
+                reads.openResponse(ReadWorkload.PUSHED_METRICS_PATH, ReadWorkload.TEXT, "identity"));
 
         InputStream slowScrape = reads.openResponse(ReadWorkload.PUSHED_METRICS_PATH, ReadWorkload.TEXT, "identity");
         InputStream staleScrape = reads.openResponse(ReadWorkload.PUSHED_METRICS_PATH, ReadWorkload.TEXT, "identity");

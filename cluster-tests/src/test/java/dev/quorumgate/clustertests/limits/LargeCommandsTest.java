@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
@@ -38,7 +38,8 @@ class LargeCommandsTest {
 
         CompletableFuture<Response> deletion = ManyGroups.delete(follower.gateway(), "ci");
         awaitPartlyDeleted(follower);
-        assertThat(follower.gateway().push(LAST_GROUP_PATH, "spared 1\n").status()).isEqualTo(200);
+        assertThat(follower.gateway().push(LAST_GROUP_PATH, "spared 1\n").status())
+                .isEqualTo(200);
         leader.kill();
         assertThat(deletion).isNotDone();
 
@@ -57,7 +58,9 @@ class LargeCommandsTest {
                 .getAsJsonObject()
                 .get("id")
                 .getAsString();
-        assertThat(cluster.cli().runChecked("group", "restore", "--deletion=" + id).out())
+        assertThat(cluster.cli()
+                        .runChecked("group", "restore", "--deletion=" + id)
+                        .out())
                 .containsPattern("restored +" + restorable + "\n");
         leader.start();
         cluster.awaitAllReady();

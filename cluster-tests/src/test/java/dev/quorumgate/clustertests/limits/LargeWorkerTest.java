@@ -105,10 +105,12 @@ class LargeWorkerTest {
                 .pollInterval(Duration.ofMillis(50))
                 .until(() -> {
                     long startNanos = System.nanoTime();
-                    Response response =
-                            nodes.get(latencies.size() % 3).gateway().push("/job/small", "m " + latencies.size() + "\n");
+                    Response response = nodes.get(latencies.size() % 3)
+                            .gateway()
+                            .push("/job/small", "m " + latencies.size() + "\n");
                     assertThat(response.status()).as(response.text()).isEqualTo(200);
-                    latencies.add(Duration.ofNanos(System.nanoTime() - startNanos).toMillis());
+                    latencies.add(
+                            Duration.ofNanos(System.nanoTime() - startNanos).toMillis());
                     return isStopping;
                 });
         return latencies;

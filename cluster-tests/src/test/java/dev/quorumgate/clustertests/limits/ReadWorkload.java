@@ -54,7 +54,8 @@ public final class ReadWorkload {
     void scrapeInAllFormats() throws Exception {
         List<Callable<Long>> scrapes = new ArrayList<>();
         for (String format : FORMATS) {
-            COMPRESSIONS.forEach(compression -> scrapes.add(() -> checksum(openResponse(PUSHED_METRICS_PATH, format, compression))));
+            COMPRESSIONS.forEach(
+                    compression -> scrapes.add(() -> checksum(openResponse(PUSHED_METRICS_PATH, format, compression))));
         }
         scrapes.add(() -> checksum(openResponse("/metrics", PROTOBUF + "encoding=compact-text", "gzip")));
         List<Long> checksums = runConcurrently(scrapes);

@@ -2,15 +2,15 @@ package dev.quorumgate.clustertests.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.RequestBurst;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
+import dev.quorumgate.clustertests.harness.RequestBurst;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -66,9 +66,11 @@ class SmallHeapTest {
         }
 
         laggingNode.start();
-        BurstFixtures.assertAllGet200(run, BurstFixtures.addresses(others), 3000, BurstFixtures::pushPingOrExportRequest);
+        BurstFixtures.assertAllGet200(
+                run, BurstFixtures.addresses(others), 3000, BurstFixtures::pushPingOrExportRequest);
         TestCluster.awaitReady(laggingNode);
-        BurstFixtures.assertAllGet200(run, BurstFixtures.addresses(cluster.allNodes()), 3000, BurstFixtures::pushPingOrExportRequest);
+        BurstFixtures.assertAllGet200(
+                run, BurstFixtures.addresses(cluster.allNodes()), 3000, BurstFixtures::pushPingOrExportRequest);
         isStopping.set(true);
 
         for (Future<Integer> load : loads) {
@@ -124,8 +126,10 @@ class SmallHeapTest {
 
     @Test
     void addingSmallHeapMemberWarnsAndLowersTrashBudget(TestRun run) throws Exception {
-        TestCluster cluster =
-                run.cluster().nodes(1).commandPrefix("n2", BurstFixtures.SMALL_HEAP).start();
+        TestCluster cluster = run.cluster()
+                .nodes(1)
+                .commandPrefix("n2", BurstFixtures.SMALL_HEAP)
+                .start();
         Cli cli = cluster.cli();
         ClusterNode large = cluster.node("n1");
         double before = trashBudgetBytes(large);

@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.members;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -14,7 +15,6 @@ import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,11 +102,13 @@ class FailedEntryTest {
                     .contains("cannot be applied", "--skip-failed")
                     .doesNotContain("start these nodes again");
 
-            assertThat(runDocumentedCommand("recover apply", build, cluster, leader).out())
+            assertThat(runDocumentedCommand("recover apply", build, cluster, leader)
+                            .out())
                     .contains("{job=\"bad\"}");
             for (ClusterNode other : cluster.nodesExcept(leader)) {
                 Directories.delete(other.storage());
-                Files.copy(recoveredBackupPath(leader), recoveredBackupPath(other), StandardCopyOption.REPLACE_EXISTING);
+                Files.copy(
+                        recoveredBackupPath(leader), recoveredBackupPath(other), StandardCopyOption.REPLACE_EXISTING);
                 runDocumentedCommand("backup restore", build, cluster, other);
             }
 
@@ -165,7 +167,8 @@ class FailedEntryTest {
                 .start();
         Gateway empty = new Gateway(address.httpUri());
         Await.until("the new cluster is ready", empty::isReady);
-        Cli.of(run, List.of(address.admin())).runChecked("import", node.gateway().url());
+        Cli.of(run, List.of(address.admin()))
+                .runChecked("import", node.gateway().url());
         assertThat(empty.scrapePushed().text()).contains(sampleLine("old"), sampleLine("innocent"));
     }
 
@@ -197,7 +200,8 @@ class FailedEntryTest {
         cluster.cli().applyRules("rules: [{match: '{}', expire_after: 2s, keep_push_time: 0s}]");
         push(node, "old");
         assertThat(node.process().awaitExit()).isEqualTo(CANNOT_APPLY);
-        assertThat(singleSkippedCommand(recover(build, node)).get("kind").getAsString()).isEqualTo("expire");
+        assertThat(singleSkippedCommand(recover(build, node)).get("kind").getAsString())
+                .isEqualTo("expire");
 
         Directories.delete(node.storage());
         Cli.Result restored = build.run(
@@ -221,8 +225,8 @@ class FailedEntryTest {
     }
 
     /** Runs a command from the manual's recovery procedure, substituting the paths and addresses of the given node. */
-    private static Cli.Result runDocumentedCommand(String command, FaultyBuild build, TestCluster cluster, ClusterNode node)
-            throws Exception {
+    private static Cli.Result runDocumentedCommand(
+            String command, FaultyBuild build, TestCluster cluster, ClusterNode node) throws Exception {
         String procedure = Files.readString(Build.root().resolve("docs/operating/recovery.md"))
                 .split("## An entry cannot be applied", 2)[1];
         String line = procedure

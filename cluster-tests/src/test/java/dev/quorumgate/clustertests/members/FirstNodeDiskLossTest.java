@@ -2,6 +2,7 @@ package dev.quorumgate.clustertests.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -9,7 +10,6 @@ import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,7 +100,8 @@ class FirstNodeDiskLossTest {
         /** Adds this node as a voter through the given member, and returns the CLI's standard error output. */
         String addAsVoterVia(Node member) throws Exception {
             Cli.Result added = Cli.of(run, List.of(member.address.admin()))
-                    .runChecked("member", "add", address.toMemberSpec(name), "--promote", "--wait=30s", "--timeout=60s");
+                    .runChecked(
+                            "member", "add", address.toMemberSpec(name), "--promote", "--wait=30s", "--timeout=60s");
             Await.until(name + " is ready", gateway::isReady);
             return added.err();
         }

@@ -2,6 +2,7 @@ package dev.quorumgate.clustertests.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -9,7 +10,6 @@ import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.storage.FileCorruption;
 import java.nio.file.Files;
@@ -54,7 +54,8 @@ class LostMemberListTest {
         for (ClusterNode node : cluster.runningNodes()) {
             Await.until(node + " has rewritten its file", () -> Files.size(findRaftFile(node, MEMBERS_FILE)) > 0);
         }
-        Files.write(findRaftFile(first, MEMBERS_FILE), Files.readAllBytes(findRaftFile(cluster.leader(), MEMBERS_FILE)));
+        Files.write(
+                findRaftFile(first, MEMBERS_FILE), Files.readAllBytes(findRaftFile(cluster.leader(), MEMBERS_FILE)));
         first.start();
         assertNoSplitBrain(cluster);
     }
@@ -122,8 +123,7 @@ class LostMemberListTest {
         assertThat(cli(run, first).runChecked("status", "-o", "json").json().getAsJsonArray("members"))
                 .hasSize(1);
         assertThat(first.process().stop()).isZero();
-        Await.until(
-                "the alarm clears", () -> second.gateway().get("/-/healthy").status() == 200);
+        Await.until("the alarm clears", () -> second.gateway().get("/-/healthy").status() == 200);
         Directories.deleteContents(first.storage());
         cluster.unregister(first);
         cluster.addJoiningNodeAt(first.address(), first.storage(), "n1").start();
@@ -144,7 +144,8 @@ class LostMemberListTest {
             Cli members = cluster.cli();
             ClusterNode newNode = cluster.addJoiningNode(name);
             newNode.start();
-            members.runChecked("member", "add", newNode.address().toMemberSpec(name), "--promote", "--wait=30s", "--timeout=60s");
+            members.runChecked(
+                    "member", "add", newNode.address().toMemberSpec(name), "--promote", "--wait=30s", "--timeout=60s");
         }
         cluster.awaitAllReady();
     }

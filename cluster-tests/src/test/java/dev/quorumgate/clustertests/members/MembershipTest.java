@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -15,7 +16,6 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
 import java.io.IOException;
@@ -74,7 +74,9 @@ class MembershipTest {
         TestCluster.awaitReady(newNode);
         scenario.scrapeMonitor().add(newNode);
         load.awaitMorePushes(PUSHES_EACH_PHASE);
-        assertThat(voterStatusByMember(cluster.leader())).containsEntry("n4", false).hasSize(4);
+        assertThat(voterStatusByMember(cluster.leader()))
+                .containsEntry("n4", false)
+                .hasSize(4);
         runCliChecked(cluster, "member", "add", formatMember(newNode)); // adding is idempotent
         runCliChecked(cluster, "member", "promote", "n4");
         load.awaitMorePushes(PUSHES_EACH_PHASE);
@@ -167,7 +169,8 @@ class MembershipTest {
     /** Asserts that an empty node at a lost member's address does not count towards the quorum. */
     private static void assertEmptyNodeNotInQuorum(TestCluster cluster, ClusterNode leader, List<ClusterNode> survivors)
             throws IOException, InterruptedException {
-        NodeProcess other = survivors.get(leader.equals(survivors.get(0)) ? 1 : 0).process();
+        NodeProcess other =
+                survivors.get(leader.equals(survivors.get(0)) ? 1 : 0).process();
         other.pause();
         CompletableFuture<Response> push = leader.gateway().pushAsync("/job/lonely", "lonely 1\n");
         Cli.Result health = cluster.cli()
@@ -187,7 +190,8 @@ class MembershipTest {
         assertThat(cluster.leader().gateway().push("/job/before", "before 1\n").status())
                 .isEqualTo(200);
         original.process().stop();
-        NodeAddress address = new NodeAddress("127.0.0.2", FreePorts.allocate(), FreePorts.allocate(), FreePorts.allocate());
+        NodeAddress address =
+                new NodeAddress("127.0.0.2", FreePorts.allocate(), FreePorts.allocate(), FreePorts.allocate());
         NodeProcess misconfigured = run.newNode(
                 "mistaken",
                 List.of(
@@ -294,7 +298,8 @@ class MembershipTest {
         return cli(cluster).runChecked(withLongTimeout(arguments));
     }
 
-    private static Cli.Result runCli(TestCluster cluster, String... arguments) throws IOException, InterruptedException {
+    private static Cli.Result runCli(TestCluster cluster, String... arguments)
+            throws IOException, InterruptedException {
         return cli(cluster).run(withLongTimeout(arguments));
     }
 
@@ -369,7 +374,10 @@ class MembershipTest {
     }
 
     private static String clusterId(TestCluster cluster) throws IOException, InterruptedException {
-        return runCliChecked(cluster, "status", "-o", "json").json().get("cluster_id").getAsString();
+        return runCliChecked(cluster, "status", "-o", "json")
+                .json()
+                .get("cluster_id")
+                .getAsString();
     }
 
     /** Maps each member name to true for a voter, or false for a non-voter. */
@@ -382,7 +390,8 @@ class MembershipTest {
         return votes;
     }
 
-    private static Map<String, String> raftAddressesByMember(ClusterNode node) throws IOException, InterruptedException {
+    private static Map<String, String> raftAddressesByMember(ClusterNode node)
+            throws IOException, InterruptedException {
         Map<String, String> addresses = new TreeMap<>();
         for (JsonElement member : fetchMembers(node)) {
             JsonObject fields = member.getAsJsonObject();

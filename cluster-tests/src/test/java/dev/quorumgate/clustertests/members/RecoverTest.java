@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -13,7 +14,6 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
 import java.nio.file.Files;
@@ -100,8 +100,8 @@ class RecoverTest {
                 .runChecked("recover", "apply", directory, "--yes", "-o", "json")
                 .json();
         String command = report.get("start_command").getAsString();
-        NodeProcess recovered =
-                run.newNode("alone", List.of(command.split(" ")).stream().skip(2).toList());
+        NodeProcess recovered = run.newNode(
+                "alone", List.of(command.split(" ")).stream().skip(2).toList());
         recovered.start();
         Await.until("the survivor serves alone", () -> survivor.gateway().isReady());
         assertThat(survivor.gateway().scrapePushed().text()).isEqualTo(before);
@@ -170,7 +170,8 @@ class RecoverTest {
         assertThat(withoutTls.err())
                 .contains("the cluster may be running: n1 is listening, but cannot be queried: ", "pass --tls-ca-file");
 
-        Cli.Result withTls = cli.withEnv("QUORUMGATE_TLS_CA_FILE", certificates.ca().toString())
+        Cli.Result withTls = cli.withEnv(
+                        "QUORUMGATE_TLS_CA_FILE", certificates.ca().toString())
                 .withEnv("QUORUMGATE_TLS_CERT_FILE", certificate)
                 .withEnv("QUORUMGATE_TLS_KEY_FILE", key)
                 .run("recover", "apply", directory, "--yes");
@@ -194,7 +195,8 @@ class RecoverTest {
         }
         cluster.node("n1").log().awaitMessage("bootstrap is waiting for n3 to respond");
 
-        cluster.cli().runChecked("recover", "apply", cluster.node("n3").storage().toString(), "--yes");
+        cluster.cli()
+                .runChecked("recover", "apply", cluster.node("n3").storage().toString(), "--yes");
     }
 
     @Tag("long")
@@ -225,8 +227,9 @@ class RecoverTest {
             node.kill();
         }
         Cli cli = cluster.cli();
-        List<String> directories =
-                cluster.allNodes().stream().map(node -> node.storage().toString()).toList();
+        List<String> directories = cluster.allNodes().stream()
+                .map(node -> node.storage().toString())
+                .toList();
 
         String table = runRecoverPlan(cli, directories, "table").out();
         assertThat(table).contains("best ", "FOLDER ").contains(directories);

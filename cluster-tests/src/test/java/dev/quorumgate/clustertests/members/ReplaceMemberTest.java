@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
@@ -55,8 +55,9 @@ class ReplaceMemberTest {
         assertThat(result.json().get("member").getAsString()).isEqualTo("n4");
         assertThat(oldNode.process().awaitExit()).isEqualTo(REMOVED);
         assertThat(voters(cluster))
-                .containsExactlyInAnyOrderElementsOf(
-                        cluster.nodesExcept(oldNode).stream().map(ClusterNode::name).toList());
+                .containsExactlyInAnyOrderElementsOf(cluster.nodesExcept(oldNode).stream()
+                        .map(ClusterNode::name)
+                        .toList());
         load.awaitMorePushes(PUSHES_EACH_PHASE);
         scenario.stopAndVerify();
     }
@@ -106,7 +107,8 @@ class ReplaceMemberTest {
             }
             ClusterNode leader = found.get();
             List<ClusterNode> half = List.of(
-                    leader, leader.equals(newNode) ? cluster.nodesExcept(newNode).get(0) : newNode);
+                    leader,
+                    leader.equals(newNode) ? cluster.nodesExcept(newNode).get(0) : newNode);
             for (ClusterNode isolated : half) {
                 for (ClusterNode other : cluster.allNodes()) {
                     if (!half.contains(other)) {
@@ -128,7 +130,8 @@ class ReplaceMemberTest {
         scenario.stopAndVerify();
     }
 
-    private static ClusterNode startJoiningNode(TestCluster cluster, String name) throws IOException, InterruptedException {
+    private static ClusterNode startJoiningNode(TestCluster cluster, String name)
+            throws IOException, InterruptedException {
         ClusterNode newNode = cluster.addJoiningNode(name);
         newNode.start();
         newNode.log().awaitMessage("quorumgate member add " + name);
@@ -161,7 +164,8 @@ class ReplaceMemberTest {
         List<ClusterNode> found = new ArrayList<>();
         Await.until("a leader has logged '" + step + "'", () -> {
             cluster.runningNodes().stream()
-                    .filter(node -> node.log().linesSinceStartup().stream().anyMatch(line -> isLogLineForStep(step, line)))
+                    .filter(node ->
+                            node.log().linesSinceStartup().stream().anyMatch(line -> isLogLineForStep(step, line)))
                     .forEach(found::add);
             return !found.isEmpty() || replacing.isDone();
         });
@@ -187,7 +191,8 @@ class ReplaceMemberTest {
         return result;
     }
 
-    private static CompletableFuture<Cli.Result> replaceAsync(TestCluster cluster, ClusterNode oldNode, ClusterNode newNode) {
+    private static CompletableFuture<Cli.Result> replaceAsync(
+            TestCluster cluster, ClusterNode oldNode, ClusterNode newNode) {
         Cli cli = cliWithJoiningNodeFirst(cluster, newNode);
         return CompletableFuture.supplyAsync(
                 () -> {
@@ -225,7 +230,8 @@ class ReplaceMemberTest {
     private static List<String> voters(TestCluster cluster) throws IOException, InterruptedException {
         String text = cluster.leader().gateway().get("/api/v2/cluster").text();
         List<String> voters = new ArrayList<>();
-        for (JsonElement element : JsonParser.parseString(text).getAsJsonObject().getAsJsonArray("members")) {
+        for (JsonElement element :
+                JsonParser.parseString(text).getAsJsonObject().getAsJsonArray("members")) {
             JsonObject member = element.getAsJsonObject();
             if (member.get("votes").getAsBoolean()) {
                 voters.add(member.get("name").getAsString());

@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: with {@code --cluster.auto-join} and {@code --backup.restore-from}, the flags of a node never have to change. */
+/**
+ * Goal: with {@code --cluster.auto-join} and {@code --backup.restore-from}, the flags of a node never have to change.
+ */
 @ClusterTest
 @Tag("long")
 class SameFlagsTest {

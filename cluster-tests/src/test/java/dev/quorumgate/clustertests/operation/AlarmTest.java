@@ -2,12 +2,12 @@ package dev.quorumgate.clustertests.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import dev.quorumgate.clustertests.storage.FileCorruption;
 import dev.quorumgate.clustertests.storage.LogSegment;
@@ -123,7 +123,8 @@ class AlarmTest {
     @Tag("long")
     @Test
     void replacingDivergedMemberClearsAlarm(TestRun run) throws Exception {
-        TestCluster cluster = run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
+        TestCluster cluster =
+                run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
         ClusterNode divergedNode = cluster.followers().get(0);
         assertThat(cluster.leader()
                         .gateway()
@@ -153,7 +154,8 @@ class AlarmTest {
     @Tag("long")
     @Test
     void replacingMemberWithCorruptSnapshotClearsAlarm(TestRun run) throws Exception {
-        TestCluster cluster = run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
+        TestCluster cluster =
+                run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
         ClusterNode healthy = cluster.leader();
         ClusterNode corruptNode = cluster.followers().get(0);
         healthy.gateway().push("/job/a", "m " + VALUE + "\n");

@@ -2,6 +2,7 @@ package dev.quorumgate.clustertests.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Cli;
@@ -11,7 +12,6 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.shipped.AlertRules;
@@ -59,7 +59,8 @@ class AlertsTest {
     private static final String AT_RISK = "QuorumgateQuorumAtRisk{job=quorumgate}";
 
     /** A cluster behind a load balancer, monitored by Prometheus. */
-    private record MonitoredCluster(ComposedCluster compose, Gateway balancer, Prometheus prometheus, long startMillis) {
+    private record MonitoredCluster(
+            ComposedCluster compose, Gateway balancer, Prometheus prometheus, long startMillis) {
         static MonitoredCluster start(ComposedCluster compose, AlertRules rules) throws Exception {
             Gateway balancer = compose.startHaProxy();
             Prometheus prometheus = compose.startPrometheus(INTERVAL, rules.withSpeedup(SPEEDUP));
@@ -82,7 +83,9 @@ class AlertsTest {
         /** Asserts that exactly the given alerts have fired since monitoring started. */
         void assertFired(TestRun run, String phase, String... alerts) {
             run.logNote("alerts that fired " + phase + ": " + prometheus.alertsFiredSince(startMillis));
-            assertThat(prometheus.alertsFiredSince(startMillis)).as("alerts %s", phase).containsExactlyInAnyOrder(alerts);
+            assertThat(prometheus.alertsFiredSince(startMillis))
+                    .as("alerts %s", phase)
+                    .containsExactlyInAnyOrder(alerts);
         }
 
         void assertAllAlertsResolve() {
@@ -103,7 +106,8 @@ class AlertsTest {
         monitored.assertFired(run, "on an ordinary day");
 
         assertThat(monitored.balancer().push("/job/wrong", "m 1\n").status()).isEqualTo(200);
-        assertThat(monitored.balancer()
+        assertThat(monitored
+                        .balancer()
                         .push("/job/wrong", "# TYPE load_value summary\nload_value_count 1\n")
                         .status())
                 .isEqualTo(CONFLICT);
@@ -182,7 +186,8 @@ class AlertsTest {
         assertThat(dashboard.queryValue(monitored.prometheus(), "Pushes lost"))
                 .as("after one push that HAProxy has tried three times")
                 .isEqualTo(before + 1);
-        assertThat(dashboard.queryValue(monitored.prometheus(), "Failure tolerance")).isEqualTo(-1);
+        assertThat(dashboard.queryValue(monitored.prometheus(), "Failure tolerance"))
+                .isEqualTo(-1);
         // Keep sending requests: a single rejection would leave its alert's range before the slowest alert fires.
         Await.untilAsserted("these alerts and no others", () -> {
             assertThat(monitored.balancer().push("/job/lost", "lost 1\n").status())
@@ -190,7 +195,8 @@ class AlertsTest {
             assertThat(monitored.balancer().scrapePushed().status()).isEqualTo(UNAVAILABLE);
             assertThat(monitored.prometheus().firingAlerts()).isEqualTo(expected);
         });
-        run.logNote("alerts that fired without a majority: " + monitored.prometheus().alertsFiredSince(quorumLossMillis));
+        run.logNote("alerts that fired without a majority: "
+                + monitored.prometheus().alertsFiredSince(quorumLossMillis));
         assertThat(monitored.prometheus().alertsFiredSince(quorumLossMillis)).isEqualTo(expected);
         cluster.startAll();
         cluster.awaitAllReady();
@@ -244,7 +250,8 @@ class AlertsTest {
         Path table = FileCorruption.findNewestFile(corruptNode.storage().resolve("raft"), ".*\\.sst");
         FileCorruption.invertByte(table, Files.size(table) / 3);
         String file = run.directory("backups").resolve("all.qgb").toString();
-        assertThat(cli.run("backup", "save", file, "--from=" + corruptNode.name()).exitCode())
+        assertThat(cli.run("backup", "save", file, "--from=" + corruptNode.name())
+                        .exitCode())
                 .isNotZero();
 
         String corrupt = "QuorumgateCorrupt{job=quorumgate, member=" + corruptNode.name() + "}";

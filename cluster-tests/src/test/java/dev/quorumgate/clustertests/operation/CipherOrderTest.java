@@ -2,13 +2,13 @@ package dev.quorumgate.clustertests.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,7 +54,9 @@ class CipherOrderTest {
 
         for (String address : List.of(
                 node.address().http(), node.address().raft(), node.address().admin(), otlp)) {
-            assertThat(negotiateCipher(address, AES + ":" + CHACHA20)).as(address).contains("Cipher is " + preferred);
+            assertThat(negotiateCipher(address, AES + ":" + CHACHA20))
+                    .as(address)
+                    .contains("Cipher is " + preferred);
             assertThat(negotiateCipher(address, AES)).as(address).contains("Cipher is " + AES);
         }
     }
@@ -89,7 +91,6 @@ class CipherOrderTest {
 
     private static void startAndAwaitReady(ClusterNode node) throws Exception {
         node.start();
-        Await.until(
-                "the node is ready", () -> node.log().lines().stream().anyMatch(line -> line.contains("is ready")));
+        Await.until("the node is ready", () -> node.log().lines().stream().anyMatch(line -> line.contains("is ready")));
     }
 }

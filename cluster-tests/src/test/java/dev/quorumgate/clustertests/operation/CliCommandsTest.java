@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -13,7 +14,6 @@ import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -128,7 +128,8 @@ class CliCommandsTest {
         assertThat(cli.runWithInput(INPUT, "push", "-", "--job", "etl", "-g", "zone=eu")
                         .exitCode())
                 .isZero();
-        clusterId = cli.runChecked("status", "-o", "json").json().get("cluster_id").getAsString();
+        clusterId =
+                cli.runChecked("status", "-o", "json").json().get("cluster_id").getAsString();
         cli.runChecked("backup", "save", backup);
     }
 
@@ -194,7 +195,8 @@ class CliCommandsTest {
     @Tag("long")
     @Test
     void exitCodeIdentifiesEachKindOfFailure(TestRun run) throws Exception {
-        TestCluster shrinking = run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
+        TestCluster shrinking =
+                run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
         Cli cli = shrinking.cli();
 
         assertExitCodeAndOutput(cli, 1, "invalid label name", "push - --job etl");
@@ -210,7 +212,8 @@ class CliCommandsTest {
         assertExitCodeAndOutput(cli, 4, "127.0.0.1:1: ", "status --endpoints 127.0.0.1:1");
         NodeAddress address = shrinking.leader().address();
         assertExitCodeAndOutput(cli, 4, "it is the Raft port", "status --endpoints " + address.raft());
-        assertExitCodeAndOutput(cli, 4, "this is an HTTP port, not an admin port", "status --endpoints " + address.http());
+        assertExitCodeAndOutput(
+                cli, 4, "this is an HTTP port, not an admin port", "status --endpoints " + address.http());
         assertExitCodeAndOutput(cli, 6, "requires the cluster id", "wipe");
         assertExitCodeAndOutput(cli, 6, "tolerance 0: the next failure stops the cluster", "member remove n3");
         Cli.Result forced = cli.run("member", "remove", "n3", "--force", "0000", "--dry-run");
@@ -228,11 +231,14 @@ class CliCommandsTest {
         assertExitCodeAndOutput(cli, 6, "could no longer accept writes", "member remove " + survivor.name());
 
         leader.process().pause();
-        Cli survivorCli = shrinking.cli().withEnv("QUORUMGATE_ENDPOINTS", survivor.address().admin());
+        Cli survivorCli = shrinking
+                .cli()
+                .withEnv("QUORUMGATE_ENDPOINTS", survivor.address().admin());
         assertExitCodeAndOutput(survivorCli, 5, "no leader has a quorum|leader", "leader show");
         assertExitCodeAndOutput(survivorCli, 5, "leader|majority", "leader transfer");
         assertExitCodeAndOutput(survivorCli, 5, "leader|majority", "health --timeout 6s");
-        assertExitCodeAndOutput(survivorCli, 5, "this node has no known leader", "push - --job etl --timeout 3s", "m 1\n");
+        assertExitCodeAndOutput(
+                survivorCli, 5, "this node has no known leader", "push - --job etl --timeout 3s", "m 1\n");
         assertExitCodeAndOutput(survivorCli, 0, "no majority, nothing can be stored", "status");
         leader.process().resume();
         killed.start();
@@ -244,7 +250,8 @@ class CliCommandsTest {
         assertExitCodeAndOutput(cli, code, outputPattern, line, "m{ 1\n");
     }
 
-    private static void assertExitCodeAndOutput(Cli cli, int code, String outputPattern, String line, String input) throws Exception {
+    private static void assertExitCodeAndOutput(Cli cli, int code, String outputPattern, String line, String input)
+            throws Exception {
         // Usage errors need no timeout, and cases that depend on a timeout set their own.
         boolean skipsLongTimeout = code == 2 || line.contains("--timeout");
         Cli.Result result = cli.runWithInput(input, (skipsLongTimeout ? line : line + " " + LONG_TIMEOUT).split(" "));

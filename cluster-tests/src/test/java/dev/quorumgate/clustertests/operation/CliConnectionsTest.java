@@ -44,7 +44,8 @@ class CliConnectionsTest {
         assertThat(Cli.of(run, List.of("[::1]:" + closedPort)).run("status").err())
                 .contains("cannot reach the endpoint [::1]")
                 .doesNotContain("proxy");
-        assertThat(Cli.of(run, List.of("::1:" + closedPort)).run("status").err()).contains("invalid endpoint");
+        assertThat(Cli.of(run, List.of("::1:" + closedPort)).run("status").err())
+                .contains("invalid endpoint");
     }
 
     @Test

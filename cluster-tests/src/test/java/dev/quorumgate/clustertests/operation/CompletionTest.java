@@ -84,7 +84,8 @@ class CompletionTest {
         assumeTrue(Shell.isOnPath("zsh"), "skipped: the program 'zsh' is missing");
         Path script = writeCompletionScript(run, "zsh");
 
-        assertThat(completesInZsh(script, "quorumgate sta", "quorumgate status")).isTrue();
+        assertThat(completesInZsh(script, "quorumgate sta", "quorumgate status"))
+                .isTrue();
         assertThat(completesInZsh(script, "quorumgate backup ins", "quorumgate backup inspect"))
                 .isTrue();
         assertThat(completesInZsh(script, "quorumgate import --dry", "quorumgate import --dry-run"))
@@ -103,7 +104,8 @@ class CompletionTest {
     }
 
     private static List<String> completeInFish(Path script, String line) throws Exception {
-        return runAndReadLines(List.of("fish", "--no-config", "-c", "source $SCRIPT; complete -C '" + line + "'"), script)
+        return runAndReadLines(
+                        List.of("fish", "--no-config", "-c", "source $SCRIPT; complete -C '" + line + "'"), script)
                 .stream()
                 .map(word -> word.split("\t", 2)[0])
                 .toList();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import dev.quorumgate.clustertests.features.SampleJobs;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Cli;
@@ -12,7 +13,6 @@ import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.shipped.AlertRules;
@@ -84,7 +84,8 @@ class MonitoringTest {
             """;
 
     /**
-     * The alerts expected for the faults that {@link MonitoredCluster#start} and {@link MonitoredCluster#assertAlertsAndPanels} inject.
+     * The alerts expected for the faults that {@link MonitoredCluster#start} and
+     * {@link MonitoredCluster#assertAlertsAndPanels} inject.
      */
     private static final List<String> EXPECTED_ALERTS = List.of(
             "QuorumgateDiskLow{instance=n3, job=quorumgate}",
@@ -197,10 +198,12 @@ class MonitoringTest {
         TestCluster cluster = monitored.cluster();
         Dashboard dashboard = Dashboard.load();
         Prometheus anonymous = monitored.startPrometheus(JOBS_WITHOUT_AUTH);
-        Await.until("no backup is reported", () -> anonymous.firingAlerts().contains("QuorumgateNoBackup{job=quorumgate}"));
+        Await.until(
+                "no backup is reported", () -> anonymous.firingAlerts().contains("QuorumgateNoBackup{job=quorumgate}"));
         assertThat(dashboard.queryValue(anonymous, "Last backup age")).isEqualTo(-1);
         Instant beforeBackup = Instant.now();
-        monitored.cli()
+        monitored
+                .cli()
                 .runChecked(
                         "backup",
                         "save",
@@ -215,7 +218,8 @@ class MonitoringTest {
 
         Files.writeString(monitored.webConfig(), USERS);
         monitored.assertCannotBeScraped(anonymous);
-        assertThat(monitored.runDoctor(JOBS_WITHOUT_AUTH)).contains("the nodes require basic auth, and the job has no credentials");
+        assertThat(monitored.runDoctor(JOBS_WITHOUT_AUTH))
+                .contains("the nodes require basic auth, and the job has no credentials");
 
         monitored.cli().applyRules(RULES + "access:\n" + OTHER_PERMISSIONS);
         cluster.node("n2").kill();
@@ -235,7 +239,8 @@ class MonitoringTest {
         monitored.assertQuorumLossIsReported(secured);
         assertThat(referencedMetricNames())
                 .hasSizeGreaterThan(30)
-                .allSatisfy(name -> assertThat(secured.queryHistory(name)).as(name).isNotEmpty());
+                .allSatisfy(
+                        name -> assertThat(secured.queryHistory(name)).as(name).isNotEmpty());
     }
 
     /**
@@ -305,7 +310,8 @@ class MonitoringTest {
             Path configuration = Files.writeString(
                     directory.resolve("prometheus.yml"),
                     "global: {scrape_interval: 2s, evaluation_interval: 1s}\n" + text);
-            return Prometheus.start(run, name, List.of(), configuration, "127.0.0.1:" + FreePorts.allocate(), List.of());
+            return Prometheus.start(
+                    run, name, List.of(), configuration, "127.0.0.1:" + FreePorts.allocate(), List.of());
         }
 
         /** Runs {@code doctor} on the configuration of a previously started Prometheus, and returns the JSON report. */
@@ -371,7 +377,8 @@ class MonitoringTest {
                 assertThat(dashboard.queryValue(prometheus, "Targets down")).isEqualTo(4);
             });
             prometheus.awaitScrapingFor(Duration.ofSeconds(2));
-            assertThat(prometheus.alertsFiredSince(startMillis)).noneMatch(alert -> alert.startsWith("QuorumgateNoLeader"));
+            assertThat(prometheus.alertsFiredSince(startMillis))
+                    .noneMatch(alert -> alert.startsWith("QuorumgateNoLeader"));
             assertThat(dashboard.queryValue(prometheus, "Nodes scraped")).isZero();
             assertThat(dashboard.queryValue(prometheus, "Alarms"))
                     .as("unknown, not 0")
@@ -384,12 +391,14 @@ class MonitoringTest {
             cluster.node("n2").kill();
             cluster.node("n3").kill();
             Await.until(
-                    "no leader is reported", () -> prometheus.firingAlerts().contains("QuorumgateNoLeader{job=quorumgate}"));
+                    "no leader is reported",
+                    () -> prometheus.firingAlerts().contains("QuorumgateNoLeader{job=quorumgate}"));
             assertThat(push("/job/lost", PASSWORD)).isEqualTo(503);
             Await.untilAsserted("the panels on the majority", () -> {
                 assertThat(dashboard.queryValue(prometheus, "Pushes lost")).isEqualTo(1);
                 assertThat(dashboard.queryValue(prometheus, "Has leader")).isZero();
-                assertThat(dashboard.queryValue(prometheus, "Failure tolerance")).isEqualTo(-1);
+                assertThat(dashboard.queryValue(prometheus, "Failure tolerance"))
+                        .isEqualTo(-1);
                 assertThat(dashboard.queryValuesByLabel(prometheus, "Replication lag", "member"))
                         .isEqualTo(Map.of("n1", 0.0));
                 assertThat(dashboard.queryValuesByLabel(prometheus, "Time since last contact", "member"))
@@ -447,7 +456,10 @@ class MonitoringTest {
 
     private static Set<String> referencedMetricNames() throws IOException {
         Set<String> names = new TreeSet<>();
-        EXPRESSION.matcher(Files.readString(ALERTS)).results().forEach(rule -> names.addAll(extractMetricNames(rule.group(1))));
+        EXPRESSION
+                .matcher(Files.readString(ALERTS))
+                .results()
+                .forEach(rule -> names.addAll(extractMetricNames(rule.group(1))));
         queryExpressions(Dashboard.load()).forEach(expression -> names.addAll(extractMetricNames(expression)));
         return names;
     }

@@ -2,6 +2,7 @@ package dev.quorumgate.clustertests.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Directories;
@@ -10,7 +11,6 @@ import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -79,7 +79,8 @@ class StartupErrorsTest {
 
             node.start();
 
-            assertStartupFails(node, flag + ": cannot listen on", address, "Address already in use", "stop the process");
+            assertStartupFails(
+                    node, flag + ": cannot listen on", address, "Address already in use", "stop the process");
         }
     }
 
@@ -95,7 +96,8 @@ class StartupErrorsTest {
 
             NodeProcess good = createStandaloneNode(run, "good", free, "--check");
             good.start();
-            NodeProcess bad = createStandaloneNode(run, "bad", free, "--check", "--web.listen-address=127.0.0.1:" + port);
+            NodeProcess bad =
+                    createStandaloneNode(run, "bad", free, "--check", "--web.listen-address=127.0.0.1:" + port);
             bad.start();
 
             assertThat(good.awaitExit()).isZero();
@@ -198,8 +200,8 @@ class StartupErrorsTest {
         Await.until("the owner is ready", new Gateway(address.httpUri())::isReady);
         owner.stop();
         NodeProcess otherName = createStandaloneNode(run, "other-name", address, "--cluster.node-id=n2");
-        NodeProcess otherCluster =
-                createStandaloneNode(run, "other-cluster", address, "--cluster.initial-members=n1=127.0.0.1:1:2,n2=127.0.0.1:3:4");
+        NodeProcess otherCluster = createStandaloneNode(
+                run, "other-cluster", address, "--cluster.initial-members=n1=127.0.0.1:1:2,n2=127.0.0.1:3:4");
 
         otherName.start();
         assertStartupFails(otherName, "belongs to node 'n1' but this node was started as 'n2'", "--cluster.node-id=n1");
@@ -223,18 +225,21 @@ class StartupErrorsTest {
     void reportsUnwritableDataDirectory(TestRun run) throws Exception {
         Path directory = run.directory("locked");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("r-xr-xr-x"));
-        NodeProcess node = run.newUnprivilegedNode("n1", flagsWithDefaults(NodeAddress.onLoopback(), directory.resolve("data")));
+        NodeProcess node =
+                run.newUnprivilegedNode("n1", flagsWithDefaults(NodeAddress.onLoopback(), directory.resolve("data")));
 
         node.start();
 
-        assertStartupFails(node, "data directory '" + directory + "/data' is not writable for user '", "change its owner");
+        assertStartupFails(
+                node, "data directory '" + directory + "/data' is not writable for user '", "change its owner");
     }
 
     @Test
     void configCheckOnlyWarnsOfUnwritableDataDirectory(TestRun run) throws Exception {
         Path directory = run.directory("locked");
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("r-xr-xr-x"));
-        NodeProcess check = run.newUnprivilegedNode("check", flagsWithDefaults(NodeAddress.onLoopback(), directory, "--check=config"));
+        NodeProcess check = run.newUnprivilegedNode(
+                "check", flagsWithDefaults(NodeAddress.onLoopback(), directory, "--check=config"));
 
         check.start();
 
@@ -250,8 +255,8 @@ class StartupErrorsTest {
     void reportsDifferentMemberLists(TestRun run) throws Exception {
         NodeAddress address1 = NodeAddress.onLoopback();
         NodeAddress address2 = NodeAddress.onLoopback();
-        String common = "--cluster.initial-members=n1=" + address1.raft() + ":" + address1.adminPort() + ",n2=" + address2.raft() + ":"
-                + address2.adminPort();
+        String common = "--cluster.initial-members=n1=" + address1.raft() + ":" + address1.adminPort() + ",n2="
+                + address2.raft() + ":" + address2.adminPort();
         NodeProcess n1 = createMember(run, "n1", address1, common + ",n3=127.0.0.1:1:2");
         NodeProcess n2 = createMember(run, "n2", address2, common + ",n3=127.0.0.1:3:4");
 

@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
 import dev.quorumgate.clustertests.features.SampleJobs;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.FreePorts;
@@ -15,7 +16,6 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.shipped.AlertRules;
 import dev.quorumgate.clustertests.harness.shipped.Guide;
@@ -52,7 +52,8 @@ class TeamAlertsTest {
 
     @Test
     void routesJobAlertsToOwningTeam(TestRun run) throws Exception {
-        assumeTrue(Shell.isOnPath("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
+        assumeTrue(
+                Shell.isOnPath("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
         TestCluster cluster = SampleJobs.start(run, run.cluster(), 0); // "invoices" is overdue by its learned interval
         cluster.cli().applyRules(RULES);
         String alertmanager = startAlertmanager(run, startWebhook(run));
@@ -65,7 +66,8 @@ class TeamAlertsTest {
 
         curl(ping + "dump/team/payments/instance/db-1/113");
         Await.until("two messages have arrived", () -> notifications.size() >= 2);
-        cluster.cli().runChecked("leader", "transfer", cluster.followers().get(0).name());
+        cluster.cli()
+                .runChecked("leader", "transfer", cluster.followers().get(0).name());
         curl(ping + "dump/team/payments/instance/db-2/KILL");
         curl(ping + "dump/team/search/instance/db-3/114");
         curl(ping + "dump/team/search/instance/db-4/0");
@@ -103,7 +105,8 @@ class TeamAlertsTest {
 
     @Test
     void quickStartPingExamplesAlertOnFailedAndMissedRuns(TestRun run) throws Exception {
-        assumeTrue(Shell.isOnPath("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
+        assumeTrue(
+                Shell.isOnPath("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
         TestCluster cluster = run.cluster().nodes(1).start();
         Gateway gateway = cluster.leader().gateway();
         startPrometheus(run, cluster, startAlertmanager(run, startWebhook(run)));
@@ -193,7 +196,10 @@ class TeamAlertsTest {
                     notifications.put(
                             exchange.getRequestURI() + " "
                                     + annotations.get("summary").getAsString() + " "
-                                    + annotations.get("description").getAsString().replaceFirst("\\S+T\\S+Z", "TIME"),
+                                    + annotations
+                                            .get("description")
+                                            .getAsString()
+                                            .replaceFirst("\\S+T\\S+Z", "TIME"),
                             annotations.get("job_url").getAsString());
                 }
             }

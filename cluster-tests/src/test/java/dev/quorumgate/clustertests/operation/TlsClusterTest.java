@@ -2,13 +2,13 @@ package dev.quorumgate.clustertests.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.proxy.LoadBalancer;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
@@ -54,7 +54,8 @@ public class TlsClusterTest {
         }
         TestCluster cluster = builder.start();
         Scenario scenario = Scenario.start(run, cluster);
-        PushLoad load = scenario.startLoad(LoadBalancer.startRoundRobin(run, cluster.allNodes()).gateway());
+        PushLoad load = scenario.startLoad(
+                LoadBalancer.startRoundRobin(run, cluster.allNodes()).gateway());
         load.awaitMorePushes(PUSHES);
         operatorCli(cluster, old, "olga").runChecked("status", LONG_TIMEOUT);
 
@@ -109,7 +110,8 @@ public class TlsClusterTest {
         ClusterNode follower = cluster.followers().get(0);
         Cli anyNode = olga.withEnv("QUORUMGATE_ENDPOINTS", follower.address().admin());
 
-        assertThat(anyNode.run("doctor", LONG_TIMEOUT).out()).doesNotContain("no answer", "no response", "no connection");
+        assertThat(anyNode.run("doctor", LONG_TIMEOUT).out())
+                .doesNotContain("no answer", "no response", "no connection");
         assertThat(anyNode.runChecked("verify", LONG_TIMEOUT).out()).contains("equal", "yes");
         anyNode.runChecked("snapshot", "create", LONG_TIMEOUT);
         anyNode.runChecked("leader", "transfer", follower.name(), LONG_TIMEOUT);
@@ -122,9 +124,12 @@ public class TlsClusterTest {
     private static void assertOperatorsNeedCertificate(
             TestCluster cluster, Certificates operators, Certificates untrusted) throws Exception {
         Cli plaintextCli = cluster.cli();
-        Cli anonymous = plaintextCli.withEnv("QUORUMGATE_TLS_CA_FILE", operators.ca().toString());
+        Cli anonymous =
+                plaintextCli.withEnv("QUORUMGATE_TLS_CA_FILE", operators.ca().toString());
         Cli untrustedCli = anonymous
-                .withEnv("QUORUMGATE_TLS_CERT_FILE", untrusted.certificate("olga").toString())
+                .withEnv(
+                        "QUORUMGATE_TLS_CERT_FILE",
+                        untrusted.certificate("olga").toString())
                 .withEnv("QUORUMGATE_TLS_KEY_FILE", untrusted.key("olga").toString());
 
         assertAuthenticationFails(anonymous.run("status", LONG_TIMEOUT), "needs a client certificate");
@@ -132,7 +137,8 @@ public class TlsClusterTest {
         assertAuthenticationFails(
                 operatorCli(cluster, operators, "expired").run("status", LONG_TIMEOUT),
                 "does not accept this node's certificate");
-        assertAuthenticationFails(operatorCli(cluster, untrusted, "olga").run("status", LONG_TIMEOUT), "is not signed by a CA in");
+        assertAuthenticationFails(
+                operatorCli(cluster, untrusted, "olga").run("status", LONG_TIMEOUT), "is not signed by a CA in");
         assertThat(plaintextCli.run("status").exitCode()).isIn(UNREACHABLE, AUTHENTICATION);
         awaitLogMessageOnAnyNode(cluster, "the certificate of CN=olga, issued by CN=test authority");
         awaitLogMessageOnAnyNode(cluster, "the certificate of CN=expired expired on ");
@@ -155,7 +161,8 @@ public class TlsClusterTest {
         installCertificates(run, "n4", members, operators);
         ClusterNode newNode = cluster.addJoiningNode("n4", tlsFlags(run, "n4"));
         String memberSpec = newNode.address().toMemberSpec("n4");
-        assertThat(olga.runChecked("member", "add", memberSpec, "--dry-run", LONG_TIMEOUT).out())
+        assertThat(olga.runChecked("member", "add", memberSpec, "--dry-run", LONG_TIMEOUT)
+                        .out())
                 .contains(" --cluster.tls-cert-file=ITS_CERTIFICATE ", " --admin.tls-ca-file=AUTHORITIES ");
         ClusterNode leaving = cluster.node("n3");
 
@@ -176,10 +183,13 @@ public class TlsClusterTest {
         ClusterNode changed = cluster.followers().get(0);
         changed.process().stop();
         Files.copy(
-                untrusted.certificate("n2"), tlsFile(run, changed.name(), "node.crt"), StandardCopyOption.REPLACE_EXISTING);
+                untrusted.certificate("n2"),
+                tlsFile(run, changed.name(), "node.crt"),
+                StandardCopyOption.REPLACE_EXISTING);
         Files.copy(untrusted.key("n2"), tlsFile(run, changed.name(), "node.key"), StandardCopyOption.REPLACE_EXISTING);
         Files.writeString(
-                tlsFile(run, changed.name(), "ca.crt"), Files.readString(members.ca()) + Files.readString(untrusted.ca()));
+                tlsFile(run, changed.name(), "ca.crt"),
+                Files.readString(members.ca()) + Files.readString(untrusted.ca()));
         changed.start();
 
         changed.log().awaitMessage("does not accept this node's certificate");
@@ -248,8 +258,9 @@ public class TlsClusterTest {
     @Test
     void reloadsRenewedCertificateAndCaSeparatelyWithoutError(TestRun run) throws Exception {
         Path tls = run.directory("tls");
-        TestCluster cluster =
-                run.cluster().flags(tlsFlagsForPort(run, "all", "cluster", "node")).build();
+        TestCluster cluster = run.cluster()
+                .flags(tlsFlagsForPort(run, "all", "cluster", "node"))
+                .build();
         Cli cli = Cli.of(run, List.of(cluster.node("n1").address().admin()));
         cli.runChecked("tls", "init", "--dir=" + tls);
         cli.runChecked("tls", "node", "host1", "--dir=" + tls);
@@ -260,7 +271,8 @@ public class TlsClusterTest {
         cluster.startAll();
         ClusterNode node = cluster.node("n1");
         TestCluster.awaitReady(node);
-        cli.withEnv("QUORUMGATE_TLS_CA_FILE", "overridden").runChecked("member", "list", "--tls-dir=" + tls.resolve("alice"));
+        cli.withEnv("QUORUMGATE_TLS_CA_FILE", "overridden")
+                .runChecked("member", "list", "--tls-dir=" + tls.resolve("alice"));
 
         cli.runChecked("tls", "renew", "--authority", "--dir=" + tls);
         Files.write(tlsFile(run, "all", "node.crt"), Files.readAllBytes(tls.resolve("host1/tls.crt")));
@@ -277,7 +289,8 @@ public class TlsClusterTest {
         cli.withEnv("QUORUMGATE_TLS_DIR", tls.resolve("alice").toString()).runChecked("verify");
     }
 
-    private static TestCluster startTlsCluster(TestRun run, Certificates members, Certificates operators) throws Exception {
+    private static TestCluster startTlsCluster(TestRun run, Certificates members, Certificates operators)
+            throws Exception {
         TestCluster.Builder builder = run.cluster();
         for (String name : NAMES) {
             installCertificates(run, name, members, operators);
@@ -323,7 +336,9 @@ public class TlsClusterTest {
     private static Cli operatorCli(TestCluster cluster, Certificates certificates, String name) {
         return cluster.cli()
                 .withEnv("QUORUMGATE_TLS_CA_FILE", certificates.ca().toString())
-                .withEnv("QUORUMGATE_TLS_CERT_FILE", certificates.certificate(name).toString())
+                .withEnv(
+                        "QUORUMGATE_TLS_CERT_FILE",
+                        certificates.certificate(name).toString())
                 .withEnv("QUORUMGATE_TLS_KEY_FILE", certificates.key(name).toString());
     }
 }

@@ -3,11 +3,11 @@ package dev.quorumgate.clustertests.pages;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.features.SampleJobs;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Browser;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -88,7 +88,8 @@ class BrowserTest {
         browser.click("[data-key=job_request_seconds] .buckets summary");
         browser.awaitText("[data-key=job_request_seconds] .parts", "≤ 0.005");
         browser.click("[data-key='/text'] summary");
-        browser.awaitText("[data-key='/text'] pre", "job_request_seconds_bucket{instance=\"batch-01\",job=\"etl-orders\"");
+        browser.awaitText(
+                "[data-key='/text'] pre", "job_request_seconds_bucket{instance=\"batch-01\",job=\"etl-orders\"");
         browser.click("[data-key='/curl'] summary");
         browser.awaitText("[data-key='/curl']", "curl -X DELETE http://");
 
@@ -149,7 +150,8 @@ class BrowserTest {
         String specialCharacters = "<b>\\\"&+#\\\\</b>";
         gateway.push(
                 "/job/web",
-                "m{r=\"" + specialCharacters + "\"} 1\nm{r=\"" + specialCharacters + "\",x=\"1\"} 2\nm{r=\"2\"} 3\nn{r=\"2\"} 4\no 5\n");
+                "m{r=\"" + specialCharacters + "\"} 1\nm{r=\"" + specialCharacters
+                        + "\",x=\"1\"} 2\nm{r=\"2\"} 3\nn{r=\"2\"} 4\no 5\n");
         String before = gateway.scrapePushed().text();
         Browser browser = Browser.open(run);
         browser.navigateTo(gateway.url() + "/group?job=web");
@@ -341,8 +343,10 @@ class BrowserTest {
                     "/docs")) {
                 browser.navigateTo(gateway.url() + page);
                 browser.awaitScriptReady();
-                browser.accessibilityViolations().forEach(violation -> findings.add(theme + " " + page + " " + violation));
-                if (Boolean.TRUE.equals(browser.runScript("return document.documentElement.scrollWidth > innerWidth"))) {
+                browser.accessibilityViolations()
+                        .forEach(violation -> findings.add(theme + " " + page + " " + violation));
+                if (Boolean.TRUE.equals(
+                        browser.runScript("return document.documentElement.scrollWidth > innerWidth"))) {
                     findings.add(theme + " " + page + " is too wide");
                 }
             }

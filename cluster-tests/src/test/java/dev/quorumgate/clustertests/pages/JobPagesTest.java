@@ -136,7 +136,8 @@ class JobPagesTest {
         Browser browser = openPage(run, gateway, "/");
         String details = "const cell = document.querySelector('.why'); return ";
 
-        assertThat(browser.runScript(details + "cell.scrollWidth - cell.clientWidth")).isEqualTo(0L);
+        assertThat(browser.runScript(details + "cell.scrollWidth - cell.clientWidth"))
+                .isEqualTo(0L);
         assertThat(browser.runScript(details + "cell.innerText"))
                 .asString()
                 .startsWith("instance=db-17.example.org: exit code 3");

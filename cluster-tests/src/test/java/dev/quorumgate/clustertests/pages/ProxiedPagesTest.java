@@ -2,11 +2,11 @@ package dev.quorumgate.clustertests.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Browser;
 import dev.quorumgate.clustertests.harness.proxy.PrefixStrippingProxy;
 import java.nio.file.Files;

@@ -1,11 +1,11 @@
 package dev.quorumgate.clustertests.pages;
 
 import dev.quorumgate.clustertests.features.SampleJobs;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.programs.Browser;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.quorumgate.clustertests.promises;
 
-import dev.quorumgate.differential.random.SeededRandom;
 import dev.quorumgate.differential.random.RandomRequests;
+import dev.quorumgate.differential.random.SeededRandom;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -36,7 +36,8 @@ final class ActionSequences {
         sequences.addAll(Collections.nCopies(JOB_SEQUENCES, this::jobLifecycleSequence));
         sequences.addAll(Collections.nCopies(EXPORT_SEQUENCES, this::exportSequence));
         sequences.addAll(Collections.nCopies(PUSH_SEQUENCES, this::edgeCasePushSequence));
-        RandomPings.allNameValueSuffixes().forEach(pair -> sequences.add(() -> List.of(Action.ping(nextJobName(), pair))));
+        RandomPings.allNameValueSuffixes()
+                .forEach(pair -> sequences.add(() -> List.of(Action.ping(nextJobName(), pair))));
         sequences.addAll(Collections.nCopies(MIXED_PING_SEQUENCES, () -> List.of(pings.arbitraryPing(nextJobName()))));
         return sequences;
     }
@@ -73,7 +74,8 @@ final class ActionSequences {
     private List<Action> edgeCasePushSequence() {
         return RandomRequests.generate(random.nextInt(Integer.MAX_VALUE)).stream()
                 .<Action>map(request -> new Action.Http(
-                        request.isPush() ? ActionKind.PUSH : request.isWrite() ? ActionKind.DELETION : ActionKind.QUERY, request))
+                        request.isPush() ? ActionKind.PUSH : request.isWrite() ? ActionKind.DELETION : ActionKind.QUERY,
+                        request))
                 .toList();
     }
 

@@ -55,7 +55,8 @@ final class BuildComparison {
             Outcome currentOutcome = pending.get();
             Set<String> currentSeries = PushedSeries.scrape(current);
             // A newer build may add built-in gauges to a group.
-            currentSeries.removeIf(line -> line.startsWith("quorumgate_") && !olderMetrics.contains(metricNameOf(line)));
+            currentSeries.removeIf(
+                    line -> line.startsWith("quorumgate_") && !olderMetrics.contains(metricNameOf(line)));
             return new ComparisonStep(action, olderOutcome, currentOutcome, olderSeries, currentSeries);
         } catch (Exception e) {
             throw new IllegalStateException("cannot compare " + action, e);

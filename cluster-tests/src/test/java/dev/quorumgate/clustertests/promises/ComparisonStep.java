@@ -8,7 +8,8 @@ import java.util.stream.Stream;
  * The result of running one action on the older and the current build: both responses, and both builds' pushed series
  * afterwards.
  */
-record ComparisonStep(Action action, Outcome older, Outcome current, Set<String> olderSeries, Set<String> currentSeries) {
+record ComparisonStep(
+        Action action, Outcome older, Outcome current, Set<String> olderSeries, Set<String> currentSeries) {
     /**
      * Returns true if both builds returned the same status and hold the same series, so that further actions can be
      * compared.

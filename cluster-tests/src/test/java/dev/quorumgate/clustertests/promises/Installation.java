@@ -2,12 +2,12 @@ package dev.quorumgate.clustertests.promises;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.differential.wire.HttpConnection;
 import dev.quorumgate.differential.wire.Reply;
 import dev.quorumgate.differential.wire.Request;
@@ -35,8 +35,8 @@ final class Installation {
     }
 
     static Installation start(TestRun run, String name, Program program, String classPath) throws Exception {
-        Installation installation =
-                new Installation(program.command(run.tempDirectory(name)), new LoadedCli(classPath), run.directory(name));
+        Installation installation = new Installation(
+                program.command(run.tempDirectory(name)), new LoadedCli(classPath), run.directory(name));
         run.addCleanup(installation.cli::close);
         run.newProcess(
                         name,

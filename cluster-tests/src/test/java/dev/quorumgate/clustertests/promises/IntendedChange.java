@@ -34,7 +34,9 @@ enum IntendedChange {
     /** OTLP exports ignored the rule setting {@code gauges: sum}. */
     SUM_OF_EXPORTED_GAUGES(PromisesTest.FORMAT_7),
 
-    /** A parameter such as {@code status=200}, {@code result=1500} or {@code s=log} kept a ping from being a success. */
+    /**
+     * A parameter such as {@code status=200}, {@code result=1500} or {@code s=log} kept a ping from being a success.
+     */
     VALUE_THAT_IS_NO_RESULT(PromisesTest.FORMAT_8),
 
     /**
@@ -88,28 +90,37 @@ enum IntendedChange {
                         && (step.current().code() == 400
                                 || (step.current().isAccepted() && !hasSuccessfulLastRun(step.currentSeries())));
             case PUSH_TIME_OF_A_FAILED_RUN ->
-                !ping.isEmpty() && !hasSuccessfulLastRun(step.olderSeries()) && differsOnlyInSeries(step, "push_time_seconds.*");
+                !ping.isEmpty()
+                        && !hasSuccessfulLastRun(step.olderSeries())
+                        && differsOnlyInSeries(step, "push_time_seconds.*");
             case JOB_ATTRIBUTE ->
                 isExport
                         && differsOnlyInSeries(step, "(?!push_).*")
                         && step.currentSeries().stream().anyMatch(line -> line.contains("exported_job="));
             case COUNTER_OF_THE_SYSTEM -> isExport && differsOnlyInSeries(step, "system_.*");
             case SUM_OF_EXPORTED_GAUGES ->
-                isExport && differsOnlyInSeries(step, "(queue_size|open_cumulative).*") && anyActionContains(previousSteps, ": sum");
+                isExport
+                        && differsOnlyInSeries(step, "(queue_size|open_cumulative).*")
+                        && anyActionContains(previousSteps, ": sum");
             case LEVEL_AS_A_DELTA ->
                 isExport
                         && differsOnlyInSeries(
-                                step, anyActionContains(previousSteps, "levels: ['sent_*']") ? "sent_delta.*" : "system_io_delta.*");
+                                step,
+                                anyActionContains(previousSteps, "levels: ['sent_*']")
+                                        ? "sent_delta.*"
+                                        : "system_io_delta.*");
             case WARNING_AS_PARTIAL_SUCCESS ->
                 isExport
                         && step.hasSameStatusAndSeries()
                         && !step.older().text().contains("rejectedDataPoints")
                         && step.missingFields().stream().allMatch(field -> field.startsWith(".partialSuccess"));
-            case UNDO_AFTER_A_PUSH -> PUSHED_AGAIN.matcher(step.older().text()).find() && differsOnlyInSeries(step, ".*");
+            case UNDO_AFTER_A_PUSH ->
+                PUSHED_AGAIN.matcher(step.older().text()).find() && differsOnlyInSeries(step, ".*");
             case VALUE_THAT_IS_NO_RESULT ->
                 PingUrlClassifier.hasAmbiguousResult(ping)
                         && differsOnlyInSeries(step, "(push|quorumgate)_.*")
-                        && hasSuccessfulLastRun(step.currentSeries()) != PingUrlClassifier.indicatesFailureOrStart(ping);
+                        && hasSuccessfulLastRun(step.currentSeries())
+                                != PingUrlClassifier.indicatesFailureOrStart(ping);
             case LAST_GROUP_OF_A_RUN ->
                 step.older().hasSameStatus(step.current())
                         && step.changedSeries().findAny().isEmpty()

@@ -63,18 +63,19 @@ final class JobActions {
                         Request.delete("/metrics/job/" + randomGroupPath()),
                         Request.delete("/api/v2/groups/job/" + randomGroupPath()),
                         Request.delete("/api/v2/groups?" + randomFilterParameter() + guard),
-                        Request.delete("/api/v2/series/job/" + job + "?match=" + urlEncode(randomSeriesSelector()) + guard
-                                + randomlyInclude("&exact=true")),
+                        Request.delete("/api/v2/series/job/" + job + "?match=" + urlEncode(randomSeriesSelector())
+                                + guard + randomlyInclude("&exact=true")),
                         Request.post(
-                                "/api/v2/trash/restore?search=job%3D" + job + randomlyInclude("&max_age_seconds=600"), ""))));
+                                "/api/v2/trash/restore?search=job%3D" + job + randomlyInclude("&max_age_seconds=600"),
+                                ""))));
     }
 
     Action randomQuery() {
         return Action.get("/api"
                 + random.pick(
                         "/v1/metrics",
-                        "/v2/groups?" + randomFilterParameter() + randomlyInclude("&sort=" + randomSortKey()) + randomlyInclude("&order=desc")
-                                + randomlyInclude("&limit=1"),
+                        "/v2/groups?" + randomFilterParameter() + randomlyInclude("&sort=" + randomSortKey())
+                                + randomlyInclude("&order=desc") + randomlyInclude("&limit=1"),
                         "/v2/groups?q=" + job,
                         "/v2/groups/job/" + randomGroupPath() + random.pick("", "?metrics=true", "?metrics=false"),
                         "/v2/jobs?job=" + job + randomlyInclude("&offset=0&limit=5"),
@@ -86,12 +87,16 @@ final class JobActions {
         String group = " --job " + job + randomlyInclude(" -g instance=a");
         String guard = random.pick(" --yes", " --dry-run", " --expect 1");
         String line = random.pick(
-                "push FILE" + group + randomlyInclude(" --replace") + randomlyInclude(" --dry-run") + randomlyInclude(" --idempotency-key " + job),
+                "push FILE" + group + randomlyInclude(" --replace") + randomlyInclude(" --dry-run")
+                        + randomlyInclude(" --idempotency-key " + job),
                 "group get" + group,
-                "group list" + randomlyInclude(" --match " + randomMatchers()) + randomlyInclude(" --sort " + randomSortKey()) + randomlyInclude(" --limit=1"),
+                "group list" + randomlyInclude(" --match " + randomMatchers())
+                        + randomlyInclude(" --sort " + randomSortKey()) + randomlyInclude(" --limit=1"),
                 "group delete --match " + randomMatchers() + guard,
-                "group delete-series" + group + " --match " + randomSeriesSelector() + guard + randomlyInclude(" --exact"),
-                "group restore --match " + randomMatchers() + randomlyInclude(" --since 10m") + randomlyInclude(" --dry-run"),
+                "group delete-series" + group + " --match " + randomSeriesSelector() + guard
+                        + randomlyInclude(" --exact"),
+                "group restore --match " + randomMatchers() + randomlyInclude(" --since 10m")
+                        + randomlyInclude(" --dry-run"),
                 "job list --job " + job,
                 "job refused --job " + job,
                 "rules get");
@@ -107,7 +112,9 @@ final class JobActions {
     }
 
     private String randomFilterParameter() {
-        return random.oneIn(3) ? "search=" + job + randomlyInclude("+zone%3Deu") : "match=" + urlEncode(randomMatchers());
+        return random.oneIn(3)
+                ? "search=" + job + randomlyInclude("+zone%3Deu")
+                : "match=" + urlEncode(randomMatchers());
     }
 
     private String randomMatchers() {

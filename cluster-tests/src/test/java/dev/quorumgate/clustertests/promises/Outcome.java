@@ -8,8 +8,8 @@ import java.util.Set;
  * A build's response to an HTTP request or CLI command.
  *
  * @param code the HTTP status or exit code
- * @param mustStayCompatible true if later builds must respond the same way; false for a rejected request or a CLI usage error,
- *     whose input later builds may accept
+ * @param mustStayCompatible true if later builds must respond the same way; false for a rejected request or a CLI usage
+ *     error, whose input later builds may accept
  * @param fields the field paths of the JSON response, as extracted by {@link JsonFields}
  */
 record Outcome(int code, boolean isAccepted, boolean mustStayCompatible, Set<String> fields, String text) {

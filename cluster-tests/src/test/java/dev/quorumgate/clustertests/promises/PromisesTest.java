@@ -89,12 +89,14 @@ class PromisesTest {
 
     private void checkActionsCompatible(BuildComparison comparison, String title, TestRun run) {
         List<String> incompatibilities = comparison.incompatibilities();
-        run.logNote(title + ": taken " + comparison.acceptedCounts() + ", corrected " + comparison.intendedChangeCounts());
+        run.logNote(
+                title + ": taken " + comparison.acceptedCounts() + ", corrected " + comparison.intendedChangeCounts());
         incompatibilities.forEach(run::logNote);
         softly.assertThat(incompatibilities.size())
                 .as(
                         "broken promises of %s; the notes have all:%n%s%n",
-                        title, incompatibilities.stream().limit(REPORTED_FAILURES_MAX).collect(Collectors.joining("\n")))
+                        title,
+                        incompatibilities.stream().limit(REPORTED_FAILURES_MAX).collect(Collectors.joining("\n")))
                 .isZero();
         for (ActionKind kind : ActionKind.values()) {
             softly.assertThat(comparison.acceptedCounts().getOrDefault(kind, 0))

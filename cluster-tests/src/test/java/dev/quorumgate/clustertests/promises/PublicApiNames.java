@@ -31,7 +31,8 @@ final class PublicApiNames {
     static Set<String> listCliNames(Installation installation) throws Exception {
         Set<String> names = new TreeSet<>();
         // Strip the descriptions, whose lines may start with another flag.
-        addOptions("serve", Shell.runChecked(installation.serveCommand("--help")).replaceAll("(?m)^ {6}.*", ""), names);
+        addOptions(
+                "serve", Shell.runChecked(installation.serveCommand("--help")).replaceAll("(?m)^ {6}.*", ""), names);
         addCommands(installation.cli(), "", installation.cli().usage(), names);
         return names;
     }
@@ -44,8 +45,8 @@ final class PublicApiNames {
         Set<String> names = new TreeSet<>(findAllMatches(TYPE, scrape));
         SERIES.matcher(scrape)
                 .results()
-                .forEach(series ->
-                        findAllMatches(LABEL, series.group(2)).forEach(label -> names.add(series.group(1) + "{" + label + "}")));
+                .forEach(series -> findAllMatches(LABEL, series.group(2))
+                        .forEach(label -> names.add(series.group(1) + "{" + label + "}")));
         return names;
     }
 
@@ -69,8 +70,8 @@ final class PublicApiNames {
         }
         List<String> flagNames = List.of(parts[1].strip().split("\\s+", -1));
         return Stream.of(cli.sharedFlags().split("(?m)^(?= {2,6}-)", -1))
-                .filter(flag ->
-                        findAllMatches(OPTIONS, flag).stream().anyMatch(spellings -> flagNames.contains(spellings.replace(", ", "/"))))
+                .filter(flag -> findAllMatches(OPTIONS, flag).stream()
+                        .anyMatch(spellings -> flagNames.contains(spellings.replace(", ", "/"))))
                 .collect(Collectors.joining("", parts[0], ""));
     }
 

@@ -42,13 +42,15 @@ final class RandomExports {
         boolean isDelta = random.oneIn(2);
         String temporality = "'aggregationTemporality':" + (isDelta ? 1 : 2) + ",";
         String kind = isDelta ? ".delta" : ".cumulative";
-        String number = random.pick("'asInt':" + exportCount, "'asInt':'" + exportCount + "'", "'asDouble':" + exportCount + ".5");
+        String number = random.pick(
+                "'asInt':" + exportCount, "'asInt':'" + exportCount + "'", "'asDouble':" + exportCount + ".5");
         String totals = "'count':%d,'sum':%d,".formatted(exportCount + 1, 3 * exportCount);
         String buckets = "'bucketCounts':[%d,1]".formatted(exportCount);
         return switch (random.nextInt(7)) {
             case 0 -> metricJson("queue.size", "gauge", "", number);
             case 1 -> metricJson("open" + kind, "sum", temporality, number);
-            case 2 -> metricJson("latency" + kind, "histogram", temporality, totals + buckets + ",'explicitBounds':[5]");
+            case 2 ->
+                metricJson("latency" + kind, "histogram", temporality, totals + buckets + ",'explicitBounds':[5]");
             case 3 ->
                 metricJson(
                         "size" + kind,
@@ -68,7 +70,8 @@ final class RandomExports {
     private String metricJson(String name, String type, String settings, String values) {
         String unit = random.oneIn(4) ? random.pick("ms", "s", "By", "1", "{row}", "By/s", "%") : "";
         String attributes = random.oneIn(4)
-                ? attributeJson(random.pick("http.method", "session", "1st", "job", "instance"), random.pick("a", "é", ""))
+                ? attributeJson(
+                        random.pick("http.method", "session", "1st", "job", "instance"), random.pick("a", "é", ""))
                 : "";
         String point = "'attributes':[%s],'startTimeUnixNano':'%d','timeUnixNano':'%d',%s"
                 .formatted(attributes, startNanos, startNanos + exportCount * 1_000_001L, values);

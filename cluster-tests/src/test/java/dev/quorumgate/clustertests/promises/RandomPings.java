@@ -8,7 +8,8 @@ import java.util.List;
 
 /** Generates random pings, including pings whose labels and query parameters resemble a run result. */
 final class RandomPings {
-    private static final List<String> LABELS = splitWords("instance type action state status result start fail log db1 rc");
+    private static final List<String> LABELS =
+            splitWords("instance type action state status result start fail log db1 rc");
     private static final List<String> PARAMETERS =
             splitWords("status state result s status_code exit_code rc msg rid create grace host");
     private static final List<String> VALUES = splitWords(
@@ -43,14 +44,16 @@ final class RandomPings {
 
     /** Returns a ping with a random mix of labels, path suffix and query parameters. */
     Action arbitraryPing(String job) {
-        StringBuilder urlSuffix = new StringBuilder(random.pick("", "", "/zone/eu", "/path@base64/L3Zhci9sb2c", "/path/%2Fa"));
+        StringBuilder urlSuffix =
+                new StringBuilder(random.pick("", "", "/zone/eu", "/path@base64/L3Zhci9sb2c", "/path/%2Fa"));
         if (random.oneIn(2)) {
             urlSuffix.append('/').append(random.pick(LABELS)).append('/').append(random.pick(VALUES));
         }
         urlSuffix.append(random.oneIn(3) ? "" : random.pick(SUFFIXES));
         int parameters = random.nextInt(3);
         for (int i = 0; i < parameters; i++) {
-            urlSuffix.append(i == 0 ? '?' : '&')
+            urlSuffix
+                    .append(i == 0 ? '?' : '&')
                     .append(
                             random.oneIn(3)
                                     ? random.pick(TYPICAL_PARAMETERS)

@@ -50,7 +50,10 @@ final class RandomRules {
                 random.pick("0 3 * * *", "*/15 * * * *", "0 6 * * MON-FRI", "5,35 1-4 1 jan *", "0 0 * * 7", "@daily");
         return List.of(
                 "expire_after: "
-                        + random.pick("never", randomDuration(), randomDuration() + "\nkeep_push_time: " + random.pick("0s", "30d")),
+                        + random.pick(
+                                "never",
+                                randomDuration(),
+                                randomDuration() + "\nkeep_push_time: " + random.pick("0s", "30d")),
                 "expire_series_after: " + random.pick("never", randomDuration()),
                 random.pick(
                         "schedule: '" + cron + "'" + random.pick("", "\ntimezone: Europe/Berlin"),
@@ -60,7 +63,8 @@ final class RandomRules {
                 "failed_when: " + random.pick("'rows == 0'", "['rows < 1e3', 'views_total >= 2']", "[]"),
                 random.pick("max_groups: ", "max_series: ") + random.pick("1", "5", "100000"),
                 "aggregate: true"
-                        + random.pick("", "\ngauges: " + random.pick("last", "sum", "max", "min", "{rows: max, '*': sum}"))
+                        + random.pick(
+                                "", "\ngauges: " + random.pick("last", "sum", "max", "min", "{rows: max, '*': sum}"))
                         + random.pick("", "\ndrop_labels: [instance]", "\ndrop_labels: [page, session]"),
                 "resource_labels: " + random.pick("host.name", "[host.name, service.instance.id]"));
     }

@@ -73,7 +73,9 @@ public final class RatisOnlyNode {
         RaftGroup group = RaftGroup.valueOf(
                 RaftGroupId.valueOf(UUID.nameUUIDFromBytes("ratis only".getBytes(StandardCharsets.UTF_8))), peers);
         RaftProperties properties = buildProperties(
-                localPeer, Path.of(flagValue(arguments, "storage.path")), parseMillis(flagValue(arguments, "raft.election-timeout")));
+                localPeer,
+                Path.of(flagValue(arguments, "storage.path")),
+                parseMillis(flagValue(arguments, "raft.election-timeout")));
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(group)

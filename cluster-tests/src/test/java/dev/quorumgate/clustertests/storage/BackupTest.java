@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -13,7 +14,6 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
 import java.io.IOException;
@@ -159,7 +159,8 @@ class BackupTest {
 
         Cli.Result table = cli.runChecked("backup", "save", name);
         assertThat(table.out()).contains("index ", "groups ", "hash ");
-        assertThat(cli.runChecked("backup", "inspect", name, "-o", "yaml").out()).contains("cluster_id: ", "sha256: ");
+        assertThat(cli.runChecked("backup", "inspect", name, "-o", "yaml").out())
+                .contains("cluster_id: ", "sha256: ");
         assertThat(cli.runChecked("backup", "verify", name, "-o", "json")
                         .json()
                         .get("intact")
@@ -206,7 +207,8 @@ class BackupTest {
         Cli cli = cluster.cli(); // uses only n1: a joining node knows no leader
         ClusterNode joining = cluster.addJoiningNode("n2");
         joining.start();
-        String memberAddress = joining.address().raft() + ":" + joining.address().adminPort();
+        String memberAddress =
+                joining.address().raft() + ":" + joining.address().adminPort();
         cli.runChecked("member", "add", "n2=" + memberAddress, "--wait=30s");
         TestCluster.awaitReady(joining);
 

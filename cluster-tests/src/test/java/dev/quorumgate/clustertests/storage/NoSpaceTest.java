@@ -3,13 +3,13 @@ package dev.quorumgate.clustertests.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
@@ -222,8 +222,10 @@ class NoSpaceTest {
                 Arrays.stream(full).map(ClusterNode::name).sorted().toList();
         Await.until("the alarm NOSPACE is up for " + expected + " and nobody else", () -> {
             List<String> raised = new ArrayList<>();
-            for (JsonElement alarm :
-                    cluster.cli().runChecked("alarm", "list", "-o", "json").json().getAsJsonArray("alarms")) {
+            for (JsonElement alarm : cluster.cli()
+                    .runChecked("alarm", "list", "-o", "json")
+                    .json()
+                    .getAsJsonArray("alarms")) {
                 assertThat(alarm.getAsJsonObject().get("kind").getAsString()).isEqualTo("NOSPACE");
                 raised.add(alarm.getAsJsonObject().get("member").getAsString());
             }

@@ -3,11 +3,11 @@ package dev.quorumgate.clustertests.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import dev.quorumgate.clustertests.harness.machine.LoopDisk;
 import dev.quorumgate.clustertests.history.PushLoad;
@@ -103,7 +103,8 @@ class PowerLossTest {
             }
             start();
             for (ClusterNode node : cluster.allNodes()) {
-                try (Stream<Path> found = Files.find(node.storage(), 3, (path, attributes) -> path.endsWith("current"))) {
+                try (Stream<Path> found =
+                        Files.find(node.storage(), 3, (path, attributes) -> path.endsWith("current"))) {
                     raftDirectories.add(found.findAny().orElseThrow().resolve(".."));
                 }
             }
@@ -126,8 +127,8 @@ class PowerLossTest {
         void cutPowerDuringElection() throws Exception {
             cluster.startAll();
             List<Vote> before = readStoredVotes();
-            cutPowerSoonAfter(
-                    () -> existsOnAnyNode("current/raft-meta.next") || !readStoredVotes().equals(before));
+            cutPowerSoonAfter(() -> existsOnAnyNode("current/raft-meta.next")
+                    || !readStoredVotes().equals(before));
         }
 
         boolean existsOnAnyNode(String file) {

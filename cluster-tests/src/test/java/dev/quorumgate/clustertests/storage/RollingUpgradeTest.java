@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
@@ -13,7 +14,6 @@ import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.state.command.LogFormat;
 import java.nio.file.Files;
 import java.time.Instant;
@@ -69,7 +69,8 @@ class RollingUpgradeTest {
         run.addCleanup(() -> isStopping = true);
         long start = nowNanos();
         Client pushes = startClient((gateway, n) -> gateway.push("/job/plain", "plain " + n + "\n"));
-        Client sums = startClient((gateway, n) -> gateway.pushAdd("/job/sum", "# TYPE sum_total counter\nsum_total 1\n"));
+        Client sums =
+                startClient((gateway, n) -> gateway.pushAdd("/job/sum", "# TYPE sum_total counter\nsum_total 1\n"));
         Client pings = startClient((gateway, n) -> gateway.get("/ping/job/cron/" + n % 256));
         Client deltas = startClient((gateway, n) -> export(gateway, "delta", DELTA, 1, nowNanos()));
         Client cumulatives = startClient((gateway, n) -> export(gateway, "cumulative", CUMULATIVE, n, start));
@@ -120,7 +121,8 @@ class RollingUpgradeTest {
         assertThat(cluster.node("n1").gateway().get("/ping/job/cron").status()).isEqualTo(200);
 
         assertThat(cluster.cli()
-                        .runWithInput("rules: [{match: '{}', aggregate: true, gauges: sum_recent}]", "rules", "apply", "-")
+                        .runWithInput(
+                                "rules: [{match: '{}', aggregate: true, gauges: sum_recent}]", "rules", "apply", "-")
                         .exitCode())
                 .as("n3 cannot read this mode")
                 .isEqualTo(5);
@@ -194,7 +196,9 @@ class RollingUpgradeTest {
     }
 
     private static void ping(ClusterNode node, String instanceAndQuery) throws Exception {
-        assertThat(node.gateway().get("/ping/job/backup/instance/" + instanceAndQuery).text())
+        assertThat(node.gateway()
+                        .get("/ping/job/backup/instance/" + instanceAndQuery)
+                        .text())
                 .startsWith("OK");
     }
 
@@ -288,7 +292,8 @@ class RollingUpgradeTest {
             int targetCount = client.acknowledgedCount() + REQUESTS_PER_PHASE;
             Await.until(
                     "more requests are acknowledged",
-                    () -> client.acknowledgedCount() >= targetCount || client.task().isDone());
+                    () -> client.acknowledgedCount() >= targetCount
+                            || client.task().isDone());
             if (client.task().isDone()) {
                 client.task().get(); // rethrows the client's failure
             }

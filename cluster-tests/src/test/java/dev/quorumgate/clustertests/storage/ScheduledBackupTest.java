@@ -2,6 +2,7 @@ package dev.quorumgate.clustertests.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -10,7 +11,6 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -94,7 +94,8 @@ class ScheduledBackupTest {
         byte[] bytes = Files.readAllBytes(object);
         Path truncated = Files.write(object.resolveSibling("cut"), Arrays.copyOf(bytes, bytes.length - 1));
 
-        assertThat(cluster.cli().run("import", truncated.toString()).err()).contains("nothing was imported", "truncated");
+        assertThat(cluster.cli().run("import", truncated.toString()).err())
+                .contains("nothing was imported", "truncated");
         assertThat(node.gateway().scrapePushed().text()).doesNotContain("etl");
         cluster.cli().runChecked("import", object.toString());
         assertThat(node.gateway().scrapePushed().text())

@@ -68,7 +68,8 @@ class StoppedClusterTest {
     private static Map<String, Double> assertSameSamplesOnAllNodes(TestCluster cluster) throws Exception {
         Set<Map<String, Double>> distinctSamples = new HashSet<>();
         for (ClusterNode node : cluster.allNodes()) {
-            distinctSamples.add(parseComparableSamples(node.gateway().scrapePushed().text()));
+            distinctSamples.add(
+                    parseComparableSamples(node.gateway().scrapePushed().text()));
         }
         assertThat(distinctSamples).hasSize(1);
         return distinctSamples.iterator().next();
@@ -87,8 +88,11 @@ class StoppedClusterTest {
 
     private static TestCluster unpackRecordedCluster(TestRun run) throws Exception {
         Path directory = run.directory("unpacked");
-        Shell.runChecked(List.of("tar", "-xzf", RECORDING.resolve("members.tar.gz").toString(), "-C", directory.toString()));
-        String members = Stream.of(1, 2, 3).map(i -> nodeAddress(i).toMemberSpec("n" + i)).collect(Collectors.joining(","));
+        Shell.runChecked(
+                List.of("tar", "-xzf", RECORDING.resolve("members.tar.gz").toString(), "-C", directory.toString()));
+        String members = Stream.of(1, 2, 3)
+                .map(i -> nodeAddress(i).toMemberSpec("n" + i))
+                .collect(Collectors.joining(","));
         List<ClusterNode> nodes = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {
             String name = "n" + i;
@@ -100,7 +104,8 @@ class StoppedClusterTest {
                     "--web.listen-address=" + address.http(),
                     "--shutdown.delay=0s",
                     "--storage.path=" + storage);
-            nodes.add(new ClusterNode(name, run.newNode(name, flags), address, new Gateway(address.httpUri()), storage));
+            nodes.add(
+                    new ClusterNode(name, run.newNode(name, flags), address, new Gateway(address.httpUri()), storage));
         }
         return TestCluster.of(run.cluster(), nodes);
     }

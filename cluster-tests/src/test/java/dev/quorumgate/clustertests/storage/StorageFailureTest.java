@@ -2,12 +2,12 @@ package dev.quorumgate.clustertests.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
@@ -42,7 +42,8 @@ class StorageFailureTest {
     @Tag("long")
     @Test
     void failsToStartWithCorruptLog(TestRun run) throws Exception {
-        TestCluster cluster = run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
+        TestCluster cluster =
+                run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
         ClusterNode victim = cluster.followers().get(0);
         Scenario scenario = Scenario.start(run, cluster);
         PushLoad load = scenario.startLoad(cluster.nodesExcept(victim));
@@ -104,7 +105,8 @@ class StorageFailureTest {
                 .startsWith("quorumgate serve: the Raft log in '" + node.storage())
                 .contains("log segment '" + segment + "' is damaged at byte " + lengthOffset + ": entry ")
                 .contains("Nothing was changed", "put an intact copy of the data directory back", "recover plan");
-        assertThat(FileCorruption.computeDigests(node.storage().resolve("raft"))).isEqualTo(before);
+        assertThat(FileCorruption.computeDigests(node.storage().resolve("raft")))
+                .isEqualTo(before);
 
         FileCorruption.flipBit(segment, lengthOffset, 6);
         node.start();
@@ -131,7 +133,8 @@ class StorageFailureTest {
                 .asString()
                 .contains("the log ends with entry ", ", but this node has applied entry ");
 
-        Files.delete(FileCorruption.findNewestFile(node.storage(), "applied")); // an entry that was not on disk was never applied
+        Files.delete(FileCorruption.findNewestFile(
+                node.storage(), "applied")); // an entry that was not on disk was never applied
         node.start();
 
         TestCluster.awaitReady(node);
@@ -233,8 +236,8 @@ class StorageFailureTest {
         TestCluster cluster =
                 run.cluster().flags("--raft.snapshot-log-size=256KiB").start();
         ClusterNode victim = cluster.leader();
-        Path log =
-                FileCorruption.findNewestFile(victim.storage().resolve("raft"), "log_.*").resolveSibling("");
+        Path log = FileCorruption.findNewestFile(victim.storage().resolve("raft"), "log_.*")
+                .resolveSibling("");
 
         // Ratis usually stops without a log message, so this failure is the hardest to notice. A leader with a new
         // entry may report the log failure first.

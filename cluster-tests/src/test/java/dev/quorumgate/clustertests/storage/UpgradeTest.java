@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.recovery.RecoverySources;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -16,7 +17,6 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.shipped.ComposedCluster;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
@@ -92,7 +92,12 @@ class UpgradeTest {
         Path data = unpackDataDirectory(version, run);
         // Check the hash offline: a running node immediately records the newest log format, which changes the hash.
         try (RecoverySources directory = RecoverySources.lock(List.of(data))) {
-            assertThat("%016x".formatted(directory.createPlan().bestDirectory().contents().hash()))
+            assertThat("%016x"
+                            .formatted(directory
+                                    .createPlan()
+                                    .bestDirectory()
+                                    .contents()
+                                    .hash()))
                     .isEqualTo(
                             Files.readString(version.resolve("data-hash.txt")).strip());
         }

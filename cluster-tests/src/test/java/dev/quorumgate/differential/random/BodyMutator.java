@@ -107,7 +107,8 @@ final class BodyMutator {
             "push_failure_time_seconds 5\n",
             "m{a=\"\ud83d\ude00\"} 1\n");
 
-    private static final String SPECIAL_BYTES = "\n\r\t {}\",=#\\0123456789abcxyz_:.-+'eEiInNfF\u0000\u0080\u00ff\u00c3";
+    private static final String SPECIAL_BYTES =
+            "\n\r\t {}\",=#\\0123456789abcxyz_:.-+'eEiInNfF\u0000\u0080\u00ff\u00c3";
 
     private final SeededRandom random;
 
@@ -133,7 +134,9 @@ final class BodyMutator {
             case 4 -> insertByte(body);
             case 5 -> moveOrDuplicateLine(body);
             case 6 ->
-                random.oneIn(2) ? body.concat(toBytes(randomEdgeCase())) : toBytes(randomEdgeCase()).concat(body);
+                random.oneIn(2)
+                        ? body.concat(toBytes(randomEdgeCase()))
+                        : toBytes(randomEdgeCase()).concat(body);
             default -> toBytes(body.toString(StandardCharsets.ISO_8859_1).replace("\n", "\r\n"));
         };
     }

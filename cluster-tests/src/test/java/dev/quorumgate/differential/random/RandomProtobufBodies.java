@@ -70,7 +70,8 @@ final class RandomProtobufBodies {
         }
         int metrics = random.oneIn(25) ? 0 : 1 + random.nextInt(3);
         for (int i = 0; i < metrics; i++) {
-            family.addMetric(randomMetric(random.oneIn(40) ? random.pick(List.of(MetricType.values())) : type, name, i));
+            family.addMetric(
+                    randomMetric(random.oneIn(40) ? random.pick(List.of(MetricType.values())) : type, name, i));
         }
         if (random.oneIn(40)) {
             family.setUnknownFields(unknownFields());

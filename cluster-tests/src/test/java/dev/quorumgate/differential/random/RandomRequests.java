@@ -82,7 +82,9 @@ public final class RandomRequests {
     private Request nextRequest() {
         return switch (random.nextInt(20)) {
             case 0 ->
-                Request.of(random.pick("GET", "PUT", "POST", "DELETE", "OPTIONS", "PATCH", "HEAD"), targets.nextNonGroupPath());
+                Request.of(
+                        random.pick("GET", "PUT", "POST", "DELETE", "OPTIONS", "PATCH", "HEAD"),
+                        targets.nextNonGroupPath());
             case 1 -> Request.of(random.pick("GET", "OPTIONS", "PATCH", "HEAD"), targets.nextGroupPath());
             case 2 -> randomScrape();
             case 3, 4 -> Request.delete(targets.nextGroupPath());

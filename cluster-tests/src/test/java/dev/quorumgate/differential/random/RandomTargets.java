@@ -147,9 +147,11 @@ final class RandomTargets {
 
     private void appendJob(StringBuilder target, boolean unusual) {
         if (random.oneIn(8)) {
-            target.append("/job@base64/").append(unusual ? random.pick(BAD_BASE64) : encodeBase64(random.pick("a", "b", "a/b", "ü")));
+            target.append("/job@base64/")
+                    .append(unusual ? random.pick(BAD_BASE64) : encodeBase64(random.pick("a", "b", "a/b", "ü")));
         } else {
-            target.append("/job/").append(unusual && random.oneIn(4) ? random.pick(UNUSUAL_VALUES) : random.pick("a", "b", "c"));
+            target.append("/job/")
+                    .append(unusual && random.oneIn(4) ? random.pick(UNUSUAL_VALUES) : random.pick("a", "b", "c"));
         }
     }
 
@@ -158,7 +160,8 @@ final class RandomTargets {
         target.append('/').append(name);
         String value = random.pick(VALUES);
         if (value.isEmpty() || random.oneIn(6)) {
-            target.append("@base64/").append(unusual && random.oneIn(2) ? random.pick(BAD_BASE64) : encodeBase64(value));
+            target.append("@base64/")
+                    .append(unusual && random.oneIn(2) ? random.pick(BAD_BASE64) : encodeBase64(value));
         } else {
             target.append('/').append(unusual ? random.pick(UNUSUAL_VALUES) : value);
         }

@@ -88,27 +88,32 @@ final class RandomTextBodies {
         for (int i = 0; i < families; i++) {
             appendFamily(body);
             if (random.oneIn(10)) {
-                body.append(random.pick("\n", "# a comment\n", "#\n", "  \t\n", "# EOF\n", "# UNIT m x\n", "\t# TYPE\n"));
+                body.append(
+                        random.pick("\n", "# a comment\n", "#\n", "  \t\n", "# EOF\n", "# UNIT m x\n", "\t# TYPE\n"));
             }
         }
         return body.toString();
     }
 
     private void appendFamily(StringBuilder body) {
-        String name = random.oneIn(25) ? random.pick(random.oneIn(2) ? UTF8_NAMES : RESERVED_NAMES) : random.pick(NAMES);
+        String name =
+                random.oneIn(25) ? random.pick(random.oneIn(2) ? UTF8_NAMES : RESERVED_NAMES) : random.pick(NAMES);
         boolean quoted = name.startsWith("\"");
         String type = name.equals("h") || name.equals("s") ? random.pick("histogram", "summary") : random.pick(TYPES);
-        String declaredType = random.oneIn(3) ? type : name.equals("h") ? "histogram" : name.equals("s") ? "summary" : type;
+        String declaredType =
+                random.oneIn(3) ? type : name.equals("h") ? "histogram" : name.equals("s") ? "summary" : type;
         boolean typed = name.equals("h") || name.equals("s") || random.oneIn(2);
         List<String> metadataLines = new ArrayList<>();
         if (random.oneIn(3)) {
             metadataLines.add("# HELP " + name + randomWhitespace(1) + random.pick(HELPS) + "\n");
         }
         if (typed) {
-            metadataLines.add((random.oneIn(10) ? "#" : "# ") + "TYPE " + name + randomWhitespace(1) + declaredType + "\n");
+            metadataLines.add(
+                    (random.oneIn(10) ? "#" : "# ") + "TYPE " + name + randomWhitespace(1) + declaredType + "\n");
         }
         metadataLines.forEach(body::append);
-        boolean histogram = typed && declaredType.toLowerCase(java.util.Locale.ROOT).contains("histogram");
+        boolean histogram =
+                typed && declaredType.toLowerCase(java.util.Locale.ROOT).contains("histogram");
         boolean summary = typed && declaredType.equals("summary");
         int samples = 1 + random.nextInt(SAMPLES_MAX);
         for (int i = 0; i < samples; i++) {
@@ -140,7 +145,10 @@ final class RandomTextBodies {
             int labels = number > 0 ? 1 + random.nextInt(2) : random.nextInt(3);
             for (int i = 0; i < labels; i++) {
                 body.append(i > 0 ? "," + optionalWhitespace() : "");
-                appendLabel(body, i == 0 && number > 0 ? "n" + number : random.pick(LABEL_NAMES), random.pick(LABEL_VALUES));
+                appendLabel(
+                        body,
+                        i == 0 && number > 0 ? "n" + number : random.pick(LABEL_NAMES),
+                        random.pick(LABEL_VALUES));
             }
             body.append(labels > 0 && random.oneIn(8) ? "," : "").append('}');
         } else {

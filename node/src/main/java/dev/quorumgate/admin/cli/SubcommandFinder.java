@@ -48,7 +48,8 @@ public final class SubcommandFinder {
         if (finder.consumeCommandName(Cli.commandNames())) {
             finder.consumeCommandName(Cli.subcommandsOf(finder.commandPath.get(0)));
         }
-        return Stream.concat(finder.commandPath.stream(), finder.remaining.stream()).toList();
+        return Stream.concat(finder.commandPath.stream(), finder.remaining.stream())
+                .toList();
     }
 
     /** Returns true if the argument is a flag that most CLI commands share, and that {@code serve} does not accept. */
@@ -79,15 +80,20 @@ public final class SubcommandFinder {
      */
     private boolean consumeCommandName(Set<String> validNames) {
         boolean mayBeValue = false;
-        for (int i = 0; i < remaining.size() && !validNames.isEmpty() && !remaining.get(i).equals("--"); i++) {
+        for (int i = 0;
+                i < remaining.size()
+                        && !validNames.isEmpty()
+                        && !remaining.get(i).equals("--");
+                i++) {
             String argument = remaining.get(i);
             if (argument.startsWith("-")) {
                 Optional<OptionSpec> flag = findCommonFlag(argument);
                 boolean lacksInlineValue = !argument.contains("=");
                 mayBeValue = flag.isEmpty() && lacksInlineValue;
-                if (lacksInlineValue && flag.filter(each -> each.arity().min() > 0).isPresent()) {
-i++; // skip the flag's value
-}
+                if (lacksInlineValue
+                        && flag.filter(each -> each.arity().min() > 0).isPresent()) {
+                    i++; // skip the flag's value
+                }
             } else if (validNames.contains(argument) || !mayBeValue) {
                 commandPath.add(remaining.remove(i));
                 return validNames.contains(argument);

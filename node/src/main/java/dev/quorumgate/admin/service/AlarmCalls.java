@@ -43,7 +43,8 @@ final class AlarmCalls {
             if (member.id().equals(admin.self().id())) {
                 reply.mergeFrom(clearLocalAlarms(request));
             } else if (view.reportOf(member.id()).isPresent()) {
-                reply.mergeFrom(forwarder.forwardUnary(member, AdminServiceGrpc.getClearAlarmsMethod(), request, deadline));
+                reply.mergeFrom(
+                        forwarder.forwardUnary(member, AdminServiceGrpc.getClearAlarmsMethod(), request, deadline));
             } else if (member.name().equals(request.getMember())) {
                 throw new MemberUnreachableException(
                         member.name(),

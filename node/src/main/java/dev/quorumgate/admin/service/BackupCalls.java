@@ -29,7 +29,8 @@ final class BackupCalls {
         this.source = source;
     }
 
-    void streamBackup(boolean allowStale, FlowControlledStream<BackupPart> out) throws NodeException, InterruptedException {
+    void streamBackup(boolean allowStale, FlowControlledStream<BackupPart> out)
+            throws NodeException, InterruptedException {
         if (!permit.tryAcquire()) {
             throw Status.RESOURCE_EXHAUSTED
                     .withDescription(

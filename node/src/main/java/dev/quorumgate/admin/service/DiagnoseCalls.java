@@ -48,7 +48,10 @@ final class DiagnoseCalls {
     }
 
     DiagnoseCalls(
-            ClusterAdmin admin, CallForwarder forwarder, StateReader reader, Supplier<HostDiagnostics> hostDiagnostics) {
+            ClusterAdmin admin,
+            CallForwarder forwarder,
+            StateReader reader,
+            Supplier<HostDiagnostics> hostDiagnostics) {
         this.admin = admin;
         this.forwarder = forwarder;
         this.reader = reader;
@@ -79,7 +82,8 @@ final class DiagnoseCalls {
             Optional<AuthenticationConfig> authConfig = forwarder.isSelf(member.name())
                     ? Optional.of(hostDiagnostics.get().authConfig())
                     : view.reportOf(member.id()).flatMap(report -> fetchAuthConfig(member, deadline));
-            authConfig.ifPresentOrElse(config -> byMember.put(member.name(), config), () -> unknownMembers.add(member.name()));
+            authConfig.ifPresentOrElse(
+                    config -> byMember.put(member.name(), config), () -> unknownMembers.add(member.name()));
         }
         return new MemberAuthConfigs(byMember, unknownMembers);
     }
@@ -88,8 +92,11 @@ final class DiagnoseCalls {
         DiagnoseRequest request =
                 DiagnoseRequest.newBuilder().setSkipReach(true).build();
         try {
-            DiagnoseReply reply = forwarder.forwardUnary(member, AdminServiceGrpc.getDiagnoseMethod(), request, deadline);
-            return reply.hasLogins() ? Optional.of(AuthenticationConfig.fromProto(reply.getLogins())) : Optional.empty();
+            DiagnoseReply reply =
+                    forwarder.forwardUnary(member, AdminServiceGrpc.getDiagnoseMethod(), request, deadline);
+            return reply.hasLogins()
+                    ? Optional.of(AuthenticationConfig.fromProto(reply.getLogins()))
+                    : Optional.empty();
         } catch (MemberUnreachableException | StatusRuntimeException e) {
             return Optional.empty();
         }
@@ -102,7 +109,8 @@ final class DiagnoseCalls {
             if (!request.getSkipReach() && !member.id().equals(admin.self().id())) {
                 probes.add(PortCheck.diagnose(member.raftAddress(), timeout)
                         .thenApply(problem -> newProbeResult(member, member.raftAddress())
-                                .setProblem(problem.map(PortCheck.ConnectFailure::message).orElse(""))
+                                .setProblem(problem.map(PortCheck.ConnectFailure::message)
+                                        .orElse(""))
                                 .setUnresolved(problem.filter(PortCheck.ConnectFailure::isUnresolved)
                                         .isPresent())
                                 .build()));
@@ -127,7 +135,8 @@ final class DiagnoseCalls {
                 .setHeapHolders(host.heapConsumers())
                 .addAllFlagWarnings(host.flagWarnings())
                 .addAllAccessUsers(
-                        AccessUserCheck.of(reader.latestView().rules().document()).users());
+                        AccessUserCheck.of(reader.latestView().rules().document())
+                                .users());
         for (HostDiagnostics.Certificate certificate : host.certificates()) {
             reply.addCertificatesBuilder()
                     .setUse(certificate.audience())
@@ -154,8 +163,8 @@ final class DiagnoseCalls {
             return report == null
                     ? result.setProblem(String.valueOf(Futures.unwrap(failure).getMessage()))
                             .build()
-                    : result.setClockOffsetMillis(
-                                    minClockOffsetMillis(report, requestTime, Duration.ofNanos(System.nanoTime() - startNanos)))
+                    : result.setClockOffsetMillis(minClockOffsetMillis(
+                                    report, requestTime, Duration.ofNanos(System.nanoTime() - startNanos)))
                             .build();
         });
     }
@@ -170,7 +179,9 @@ final class DiagnoseCalls {
             return Duration.between(requestTime, remoteTime).toMillis();
         }
         Instant responseTime = requestTime.plus(roundTrip);
-        return remoteTime.isAfter(responseTime) ? Duration.between(responseTime, remoteTime).toMillis() : 0;
+        return remoteTime.isAfter(responseTime)
+                ? Duration.between(responseTime, remoteTime).toMillis()
+                : 0;
     }
 
     private static DiagnoseReply.Reach.Builder newProbeResult(Member member, String address) {

@@ -4,8 +4,8 @@ import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.MemberPoll;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.cluster.model.StopPermission;
+import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.proto.admin.NodeReport.StopState;
 import dev.quorumgate.proto.admin.SetDrainedReply;
 import dev.quorumgate.proto.admin.SetDrainedReply.Stop;
@@ -50,8 +50,8 @@ final class DrainCalls {
                 MemberPoll.collectReports(admin, deadline),
                 admin.self(),
                 request.getForceClusterId().equals(admin.clusterId()));
-        boolean isStopping = request.getBeforeStop()
-                && peers.view().configuration().voters().size() > 1;
+        boolean isStopping =
+                request.getBeforeStop() && peers.view().configuration().voters().size() > 1;
         if (!peers.hasReadyPeer() && !peers.isForced() && !isStopping) {
             throw new UnsafeOperationException(
                     admin.self().name()
@@ -65,8 +65,8 @@ final class DrainCalls {
                 : newReply(drain(peers, deadline.remaining())).build();
     }
 
-    private SetDrainedReply requestStopPermission(SetDrainedRequest request, PeerVoterStatus peers, CallDeadline deadline)
-            throws InterruptedException {
+    private SetDrainedReply requestStopPermission(
+            SetDrainedRequest request, PeerVoterStatus peers, CallDeadline deadline) throws InterruptedException {
         StopPermission permission = admin.stopPermission();
         long waitMillis = request.hasWaitMillis() ? Math.max(0, request.getWaitMillis()) : QUEUED_MILLIS_MAX;
         permission.recordWaitingClient(Duration.ofMillis(Math.min(waitMillis, QUEUED_MILLIS_MAX)));

@@ -79,8 +79,8 @@ final class GroupCalls {
             throws Exception {
         long limit = request.getLimit() == 0 ? DEFAULT_LIMIT : Integer.toUnsignedLong(request.getLimit());
         int remaining = (int) Math.min(limit, Integer.MAX_VALUE);
-        GroupQuery query =
-                GroupQuery.of(parseSelector(request.getSelector()), request.getSort(), Math.min(remaining, PAGE_SIZE_MAX));
+        GroupQuery query = GroupQuery.of(
+                parseSelector(request.getSelector()), request.getSort(), Math.min(remaining, PAGE_SIZE_MAX));
         List<Group> matching = query.findGroups(readLinearizable(deadline));
         for (remaining = Math.min(remaining, matching.size()); remaining > 0; remaining -= query.limit()) {
             GroupPage page = GroupPage.of(matching, query);
@@ -100,10 +100,13 @@ final class GroupCalls {
                 .build();
     }
 
-    void streamGroup(GetGroupRequest request, CallDeadline deadline, FlowControlledStream<GroupPart> out) throws Exception {
+    void streamGroup(GetGroupRequest request, CallDeadline deadline, FlowControlledStream<GroupPart> out)
+            throws Exception {
         StateView view = readLinearizable(deadline);
         Group group = requireGroup(request, view);
-        out.send(GroupPart.newBuilder().setSummary(toDetailedSummary(view, group)).build());
+        out.send(GroupPart.newBuilder()
+                .setSummary(toDetailedSummary(view, group))
+                .build());
         ChunkedOutputStream<GroupPart> chunks = new ChunkedOutputStream<>(
                 out, bytes -> GroupPart.newBuilder().setExposition(bytes).build());
         GroupTextWriter.write(group, chunks);
@@ -142,14 +145,15 @@ final class GroupCalls {
         if (request.getDryRun()) {
             return reply.setGroups(targets.keys().size()).build();
         }
-        Outcome.Accepted deleted =
-                deadline.await(deletions.deleteGroups(OperatorIdentity.currentClient(), readLinearizable(deadline), deletion));
+        Outcome.Accepted deleted = deadline.await(
+                deletions.deleteGroups(OperatorIdentity.currentClient(), readLinearizable(deadline), deletion));
         // The deletion has succeeded even if its ID cannot be read.
         StateView updatedView = reader.readLinearizable()
                 .exceptionally(failure -> StateView.EMPTY)
                 .completeOnTimeout(StateView.EMPTY, 2, TimeUnit.SECONDS)
                 .join();
-        DeletionService.findDeletionId(targets.keys(), updatedView, targets.sequence()).ifPresent(reply::setDeletion);
+        DeletionService.findDeletionId(targets.keys(), updatedView, targets.sequence())
+                .ifPresent(reply::setDeletion);
         return reply.setGroups(deleted.deletedGroups())
                 .setNotRestorable(Hint.NotRestorable.countIn(deleted))
                 .build();
@@ -161,11 +165,14 @@ final class GroupCalls {
      */
     private record DeletionTargets(List<GroupingKey> keys, long sequence) {}
 
-    private DeletionTargets previewDeletion(StateView view, GroupDeletion deletion, boolean listsMatches, DeleteGroupsReply.Builder reply) {
+    private DeletionTargets previewDeletion(
+            StateView view, GroupDeletion deletion, boolean listsMatches, DeleteGroupsReply.Builder reply) {
         List<Group> matching = deletions
                 .previewGroupDeletion(OperatorIdentity.currentClient(), view, deletion)
                 .groups();
-        matching.stream().limit(listsMatches ? PREVIEW_GROUPS_MAX : 0).forEach(group -> reply.addMatching(toSummary(group)));
+        matching.stream()
+                .limit(listsMatches ? PREVIEW_GROUPS_MAX : 0)
+                .forEach(group -> reply.addMatching(toSummary(group)));
         reply.setDisplaced(DeletionService.countTrashEvictions(matching, view));
         return new DeletionTargets(
                 matching.stream().map(Group::key).toList(), view.position().sequence());

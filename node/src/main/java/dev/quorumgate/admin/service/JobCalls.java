@@ -112,7 +112,10 @@ final class JobCalls {
                     .build();
         }
         Retirement.Result result = deadline.await(deletions.retire(
-                OperatorIdentity.currentClient(), deadline.await(reader.readLinearizable()), retirement, reader::readLinearizable));
+                OperatorIdentity.currentClient(),
+                deadline.await(reader.readLinearizable()),
+                retirement,
+                reader::readLinearizable));
         return reply.setGroups(result.groups())
                 .setNotRestorable(result.notRestorable())
                 .setDeletion(result.deletionId().orElse(0))
@@ -180,10 +183,10 @@ final class JobCalls {
                 .forEach(each -> summary.addWarnings(
                         each.reason() + " on " + Utf16.truncate(each.key().toString(), 200)));
         job.pingSettings()
-                .ifPresent(description -> summary.setDescription(
-                        "a ping from " + description.source() + " set " + RuleKey.describe(description.settings()) + " at "
-                                + Instant.ofEpochSecond(0, description.sinceNanos()).truncatedTo(ChronoUnit.SECONDS)
-                                + "; a rule would override this"));
+                .ifPresent(description -> summary.setDescription("a ping from " + description.source() + " set "
+                        + RuleKey.describe(description.settings()) + " at "
+                        + Instant.ofEpochSecond(0, description.sinceNanos()).truncatedTo(ChronoUnit.SECONDS)
+                        + "; a rule would override this"));
         job.suggestedRule().ifPresent(summary::setSuggestedRule);
         return summary.build();
     }

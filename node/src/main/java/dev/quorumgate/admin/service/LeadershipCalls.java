@@ -59,7 +59,8 @@ final class LeadershipCalls {
         }
         if (view.quorumSafety().tolerance() < 0) {
             throw new UnsafeOperationException(
-                    "only " + view.quorumSafety().healthy() + " of " + view.quorumSafety().voters()
+                    "only " + view.quorumSafety().healthy() + " of "
+                            + view.quorumSafety().voters()
                             + " voters are healthy, so another leader might not be elected",
                     Optional.empty(),
                     "repair the other members first: quorumgate status",
@@ -84,7 +85,8 @@ final class LeadershipCalls {
         if (!view.isHealthy(target.id())) {
             throw ineligibleLeaderError(
                     target,
-                    Optional.ofNullable(view.unreachable().get(target.id())).orElse("it is far behind, or its disk is full"),
+                    Optional.ofNullable(view.unreachable().get(target.id()))
+                            .orElse("it is far behind, or its disk is full"),
                     "choose another member, or omit the name to use the most up-to-date member");
         }
         if (view.reportOf(target.id()).filter(NodeReport::isDrained).isPresent()) {
@@ -94,6 +96,7 @@ final class LeadershipCalls {
     }
 
     private static UnsafeOperationException ineligibleLeaderError(Member target, String reason, String remedy) {
-        return new UnsafeOperationException(target.name() + " cannot become leader: " + reason, Optional.empty(), remedy, false);
+        return new UnsafeOperationException(
+                target.name() + " cannot become leader: " + reason, Optional.empty(), remedy, false);
     }
 }

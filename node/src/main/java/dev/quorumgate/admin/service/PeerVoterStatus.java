@@ -26,7 +26,8 @@ record PeerVoterStatus(ClusterView view, Member self, boolean isForced) {
      */
     boolean canSkipQuorumCheck() {
         return !view.configuration().isVoter(self.id())
-                || peerReports().filter(this::isStopApproved).count() == peerVoters().count();
+                || peerReports().filter(this::isStopApproved).count()
+                        == peerVoters().count();
     }
 
     /**
@@ -34,7 +35,8 @@ record PeerVoterStatus(ClusterView view, Member self, boolean isForced) {
      * does not count as stopping.
      */
     boolean areAllStopping() {
-        return peerReports().filter(this::isStoppingOrQueued).count() == peerVoters().count();
+        return peerReports().filter(this::isStoppingOrQueued).count()
+                == peerVoters().count();
     }
 
     /** Returns whether the cluster has a leader, and the reachable voters, including this node, form a quorum. */
@@ -73,7 +75,8 @@ record PeerVoterStatus(ClusterView view, Member self, boolean isForced) {
 
     List<String> unreadyPeerNames() {
         return peerVoters()
-                .filter(voter -> view.reportOf(voter.id()).filter(NodeReport::isReady).isEmpty())
+                .filter(voter ->
+                        view.reportOf(voter.id()).filter(NodeReport::isReady).isEmpty())
                 .map(Member::name)
                 .toList();
     }

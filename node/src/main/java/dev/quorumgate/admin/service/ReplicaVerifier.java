@@ -74,7 +74,8 @@ final class ReplicaVerifier {
         List<Member> members = view.configuration().allMembers();
         for (Member member : members) {
             VerifyReply.Member.Builder row = VerifyReply.Member.newBuilder().setName(member.name());
-            Optional<NodeReport> barrierReport = view.reportOf(member.id()).filter(report -> hasBarrierAt(report, index));
+            Optional<NodeReport> barrierReport =
+                    view.reportOf(member.id()).filter(report -> hasBarrierAt(report, index));
             if (barrierReport.isPresent()) {
                 row.setStateHash(barrierReport.get().message().getMarkedHash())
                         .setGroups(barrierReport.get().message().getMarkedGroups());
@@ -94,7 +95,8 @@ final class ReplicaVerifier {
         if (hashesDiffer) {
             addDifferences(reply, members, comparable, differencesMax, deadline);
         }
-        return reply.setEqual(!hashesDiffer && comparable.size() == members.size()).build();
+        return reply.setEqual(!hashesDiffer && comparable.size() == members.size())
+                .build();
     }
 
     /**
@@ -107,8 +109,9 @@ final class ReplicaVerifier {
                 .collect(Collectors.toMap(VerifyReply.Member::getName, VerifyReply.Member::getStateHash));
         for (Member member : compared) {
             Long memberHash = hashes.get(member.name());
-            long matchCount =
-                    hashes.values().stream().filter(hash -> hash.equals(memberHash)).count();
+            long matchCount = hashes.values().stream()
+                    .filter(hash -> hash.equals(memberHash))
+                    .count();
             admin.sendVerificationResult(member, matchCount * 2 > compared.size(), index);
         }
     }
@@ -132,8 +135,9 @@ final class ReplicaVerifier {
         }
         try {
             while (reply.getDifferencesCount() < max) {
-                Optional<GroupDigest> next =
-                        cursors.stream().flatMap(cursor -> cursor.peek().stream()).min(GroupDigest::compareKeys);
+                Optional<GroupDigest> next = cursors.stream()
+                        .flatMap(cursor -> cursor.peek().stream())
+                        .min(GroupDigest::compareKeys);
                 if (next.isEmpty()) {
                     return;
                 }

@@ -60,7 +60,8 @@ final class RulesCalls {
                 .build();
     }
 
-    ApplyRulesReply apply(ApplyRulesRequest request, OptionalLong expectedVersion, CallDeadline deadline) throws Exception {
+    ApplyRulesReply apply(ApplyRulesRequest request, OptionalLong expectedVersion, CallDeadline deadline)
+            throws Exception {
         ApplyRulesReply.Builder reply = ApplyRulesReply.newBuilder();
         Rules rules;
         try {
@@ -89,7 +90,8 @@ final class RulesCalls {
                         .withDescription("checking the rules took too long, and nothing was changed; raise --timeout")
                         .asRuntimeException();
             }
-            if (deadline.await(appender.append(OperatorIdentity.currentClient(), change)) instanceof Outcome.RulesOutdated) {
+            if (deadline.await(appender.append(OperatorIdentity.currentClient(), change))
+                    instanceof Outcome.RulesOutdated) {
                 throw versionConflictError(change);
             }
         }
@@ -105,12 +107,15 @@ final class RulesCalls {
                 false);
     }
 
-    private void addWarningsAndLockout(Rules oldRules, Rules newRules, CallDeadline deadline, ApplyRulesReply.Builder reply) {
+    private void addWarningsAndLockout(
+            Rules oldRules, Rules newRules, CallDeadline deadline, ApplyRulesReply.Builder reply) {
         AccessUserCheck users = AccessUserCheck.of(newRules);
-        MemberAuthConfigs authConfigs = users.namedUsers().isEmpty() ? MemberAuthConfigs.EMPTY : diagnostics.fetchAuthConfigs(deadline);
+        MemberAuthConfigs authConfigs =
+                users.namedUsers().isEmpty() ? MemberAuthConfigs.EMPTY : diagnostics.fetchAuthConfigs(deadline);
         reply.addAllWarnings(RuleWarnings.find(oldRules, newRules, authConfigs.byMember()))
                 .setNeedsConfirmation(users.introducesLockout(AccessUserCheck.of(oldRules), authConfigs.byMember()));
-        authConfigs.unknownMembers()
+        authConfigs
+                .unknownMembers()
                 .forEach(
                         member -> reply.addWarnings(
                                 "the users of " + member
@@ -124,7 +129,9 @@ final class RulesCalls {
                     .setGroups(match.groups())
                     .setSeries(match.series());
             if (match.rule().schedule().flatMap(Schedule::of).orElse(null) instanceof CronSchedule cron) {
-                Stream.iterate(cron.nextOccurrence(Instant.now().getEpochSecond()), due -> cron.nextOccurrence(due.expected()))
+                Stream.iterate(
+                                cron.nextOccurrence(Instant.now().getEpochSecond()),
+                                due -> cron.nextOccurrence(due.expected()))
                         .limit(PREVIEW_RUNS)
                         .forEach(due -> rule.addNextRuns(
                                 LOCAL_TIME.format(due.expectedAt().atZone(cron.zone()))));

@@ -46,7 +46,9 @@ final class SafeStopCheck {
             // A restarted node may be ready before the leader reaches it, so require the peers to apply a new barrier
             // entry.
             Optional<Long> barrierIndex = tryAppendBarrier(deadline);
-            return barrierIndex.isPresent() ? tryAcquireStopPermission(peers, barrierIndex.get(), deadline) : new Result(Stop.COSTS_MAJORITY, peers);
+            return barrierIndex.isPresent()
+                    ? tryAcquireStopPermission(peers, barrierIndex.get(), deadline)
+                    : new Result(Stop.COSTS_MAJORITY, peers);
         }
         // A slow cluster may fail to confirm its leader in time, although it stores pushes.
         if (peers.hasLeaderAndQuorum() || hasConfirmedLeader(deadline)) {
@@ -57,11 +59,14 @@ final class SafeStopCheck {
                 : new Result(Stop.COSTS_NOTHING, peers);
     }
 
-    private Result tryAcquireStopPermission(PeerVoterStatus initialStatus, long barrierIndex, CallDeadline deadline) throws InterruptedException {
+    private Result tryAcquireStopPermission(PeerVoterStatus initialStatus, long barrierIndex, CallDeadline deadline)
+            throws InterruptedException {
         try (Claim claim = admin.stopPermission().claim()) {
             while (true) {
                 PeerVoterStatus peers = new PeerVoterStatus(
-                        MemberPoll.collectReports(admin, barrierIndex, deadline.remainingAtMost(MemberPoll.TIMEOUT)), initialStatus.self(), initialStatus.isForced());
+                        MemberPoll.collectReports(admin, barrierIndex, deadline.remainingAtMost(MemberPoll.TIMEOUT)),
+                        initialStatus.self(),
+                        initialStatus.isForced());
                 if (peers.hasCaughtUpQuorum(barrierIndex)) {
                     return grantStopPermission(claim, Stop.SAFE, peers);
                 }
@@ -96,7 +101,8 @@ final class SafeStopCheck {
 
     private boolean hasConfirmedLeader(CallDeadline deadline) throws InterruptedException {
         try {
-            admin.findConfirmedLeader(deadline.remainingAtMost(MemberPoll.TIMEOUT)).get();
+            admin.findConfirmedLeader(deadline.remainingAtMost(MemberPoll.TIMEOUT))
+                    .get();
             return true;
         } catch (ExecutionException e) {
             return false;

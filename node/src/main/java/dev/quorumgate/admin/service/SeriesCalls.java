@@ -35,8 +35,10 @@ final class SeriesCalls {
                 request.hasExpectedCount() ? OptionalLong.of(request.getExpectedCount()) : OptionalLong.empty();
         try {
             return request.getDryRun()
-                    ? toPreviewReply(deletions.previewSeriesDeletion(OperatorIdentity.currentClient(), view, query, expectedCount))
-                    : toDeletionReply(deadline.await(deletions.deleteSeries(OperatorIdentity.currentClient(), view, query, expectedCount)));
+                    ? toPreviewReply(deletions.previewSeriesDeletion(
+                            OperatorIdentity.currentClient(), view, query, expectedCount))
+                    : toDeletionReply(deadline.await(
+                            deletions.deleteSeries(OperatorIdentity.currentClient(), view, query, expectedCount)));
         } catch (RequestException e) {
             throw e.reason() == RefusalReason.NOT_FOUND
                     ? GroupCalls.groupNotFoundError(view, key)

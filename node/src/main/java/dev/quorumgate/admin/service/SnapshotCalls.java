@@ -27,12 +27,17 @@ final class SnapshotCalls {
     CreateSnapshotReply createSnapshot(CreateSnapshotRequest request, CallDeadline deadline) throws Exception {
         if (!request.getName().isEmpty()) {
             return forwarder.callMember(
-                    request.getName(), AdminServiceGrpc.getCreateSnapshotMethod(), request, deadline, this::createLocalSnapshot);
+                    request.getName(),
+                    AdminServiceGrpc.getCreateSnapshotMethod(),
+                    request,
+                    deadline,
+                    this::createLocalSnapshot);
         }
         List<CompletableFuture<CreateSnapshotReply>> futures = new ArrayList<>();
         for (Member member : admin.configuration().allMembers()) {
             futures.add(CompletableFuture.supplyAsync(
-                    () -> createMemberSnapshot(member, deadline), newThreadPerTaskExecutor("snapshot-of-" + member.name())));
+                    () -> createMemberSnapshot(member, deadline),
+                    newThreadPerTaskExecutor("snapshot-of-" + member.name())));
         }
         CreateSnapshotReply.Builder reply = CreateSnapshotReply.newBuilder();
         for (CompletableFuture<CreateSnapshotReply> future : futures) {
@@ -46,7 +51,11 @@ final class SnapshotCalls {
                 CreateSnapshotRequest.newBuilder().setName(member.name()).build();
         try {
             return forwarder.callMember(
-                    member.name(), AdminServiceGrpc.getCreateSnapshotMethod(), request, deadline, this::createLocalSnapshot);
+                    member.name(),
+                    AdminServiceGrpc.getCreateSnapshotMethod(),
+                    request,
+                    deadline,
+                    this::createLocalSnapshot);
         } catch (Exception e) {
             String problem = String.valueOf(Futures.unwrap(e).getMessage());
             return toReply(CreateSnapshotReply.Snapshot.newBuilder()

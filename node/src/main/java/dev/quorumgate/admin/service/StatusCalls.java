@@ -28,10 +28,12 @@ final class StatusCalls {
     }
 
     StatusReply collectStatus(CallDeadline deadline) {
-        CompletableFuture<Member> confirmedLeader = admin.findConfirmedLeader(deadline.remainingAtMost(MemberPoll.TIMEOUT));
+        CompletableFuture<Member> confirmedLeader =
+                admin.findConfirmedLeader(deadline.remainingAtMost(MemberPoll.TIMEOUT));
         ClusterView view = MemberPoll.collectReports(admin, deadline);
-        Optional<Member> leader =
-                confirmedLeader.handle((member, failure) -> Optional.ofNullable(member)).join();
+        Optional<Member> leader = confirmedLeader
+                .handle((member, failure) -> Optional.ofNullable(member))
+                .join();
         StatusReply.Builder reply = StatusReply.newBuilder()
                 .setClusterId(admin.clusterId())
                 .setAnsweredBy(admin.self().name())
@@ -48,7 +50,8 @@ final class StatusCalls {
         long commitMillis = millisSince(startNanos);
         HealthReply.Builder reply = HealthReply.newBuilder().setIndex(index).setCommitMillis(commitMillis);
         Map<Member, CompletableFuture<HealthReply.Member>> members = admin.configuration().allMembers().stream()
-                .collect(Collectors.toMap(member -> member, member -> checkMemberHealth(member, index, startNanos, deadline)));
+                .collect(Collectors.toMap(
+                        member -> member, member -> checkMemberHealth(member, index, startNanos, deadline)));
         members.entrySet().stream()
                 .sorted(Comparator.comparing(each -> each.getKey().id()))
                 .forEach(each -> reply.addMembers(each.getValue().join()));

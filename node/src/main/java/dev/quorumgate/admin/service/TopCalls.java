@@ -39,7 +39,8 @@ final class TopCalls {
         }
         int limit = request.getLimit() == 0 ? DEFAULT_LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
         TopK<SizedGroup> largestGroups = new TopK<>(
-                Comparator.comparingLong((SizedGroup each) -> -each.size.series()).thenComparing(each -> each.group.key()),
+                Comparator.comparingLong((SizedGroup each) -> -each.size.series())
+                        .thenComparing(each -> each.group.key()),
                 limit);
         TopK<TopReply.Job> largestJobs = new TopK<>(
                 Comparator.comparingLong((TopReply.Job job) -> -job.getSeries()).thenComparing(TopReply.Job::getJob),
@@ -63,7 +64,9 @@ final class TopCalls {
         }
         TopReply.Builder reply =
                 TopReply.newBuilder().setAnsweredBy(admin.self().name()).addAllJobsBySeries(largestJobs.toSortedList());
-        largestGroups.toSortedList().forEach(each -> reply.addGroupsBySeries(GroupCalls.toSummary(each.group, each.size)));
+        largestGroups
+                .toSortedList()
+                .forEach(each -> reply.addGroupsBySeries(GroupCalls.toSummary(each.group, each.size)));
         refusals.addTo(reply, limit, deadline);
         return reply.build();
     }

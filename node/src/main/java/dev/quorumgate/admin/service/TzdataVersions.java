@@ -61,7 +61,8 @@ final class TzdataVersions {
         view.history()
                 .runCounters()
                 .byJob()
-                .forEachEntry((job, counters) -> addZone.accept(counters.settings().schedule()));
+                .forEachEntry(
+                        (job, counters) -> addZone.accept(counters.settings().schedule()));
         return zones.stream().filter(zone -> !isFixedOffset(zone)).toList();
     }
 

@@ -46,7 +46,10 @@ public final class BootstrapRestore {
     }
 
     private static boolean hasData(DataDirectory directory) throws IOException {
-        return directory.readIdentity().filter(DataDirectory.Identity::hasCluster).isPresent();
+        return directory
+                .readIdentity()
+                .filter(DataDirectory.Identity::hasCluster)
+                .isPresent();
     }
 
     /** Checks that the path is a backup file, and otherwise throws with a message for the operator. */

@@ -62,12 +62,16 @@ public final class ClusterBootstrap {
     /** Returns the local member, with its advertised addresses. */
     public Member self() {
         return new Member(
-                nodeIdentity.get().id(), flags.self().raftAddress(), flags.self().adminAddress());
+                nodeIdentity.get().id(),
+                flags.self().raftAddress(),
+                flags.self().adminAddress());
     }
 
     /** Returns the cluster's initial members, or empty if this node joined later or its flags do not list them. */
     public Optional<InitialMembers> initialMembers() {
-        return isInitialMember() && flags.joinAddresses().isEmpty() ? Optional.of(flags.initialMembers()) : Optional.empty();
+        return isInitialMember() && flags.joinAddresses().isEmpty()
+                ? Optional.of(flags.initialMembers())
+                : Optional.empty();
     }
 
     public RaftSettings.JoinState joinState() {
@@ -95,12 +99,15 @@ public final class ClusterBootstrap {
     public void awaitForeignMembership(
             ForeignMembership foreignMembership, FlagDisplayValues flagValues, Consumer<String> progress)
             throws IOException, InterruptedException {
-        boolean isKnownToOthers =
-                !flagValues.valuesByName().getOrDefault("cluster.advertise-address", "").isEmpty()
-                        || !Member.isLoopback(flags.self().host());
+        boolean isKnownToOthers = !flagValues
+                        .valuesByName()
+                        .getOrDefault("cluster.advertise-address", "")
+                        .isEmpty()
+                || !Member.isLoopback(flags.self().host());
         if (wasBootstrappedEmpty()
                 && isKnownToOthers
-                && !RaftDirectory.of(nodeIdentity.directory(), nodeIdentity.clusterId()).hasBeenUsed()) {
+                && !RaftDirectory.of(nodeIdentity.directory(), nodeIdentity.clusterId())
+                        .hasBeenUsed()) {
             progress.accept("bootstrap is waiting for members that may already know this node");
             foreignMembership.awaitFirstRequest(FOREIGN_REQUEST_TIMEOUT);
         }
@@ -118,8 +125,8 @@ public final class ClusterBootstrap {
         }
         boolean isEmpty = !nodeIdentity.get().hasCluster();
         boolean mustRestore = handshake.isRestorePending();
-        boolean clusterExists =
-                new ClusterDiscovery(flags.initialMembers(), handshake, client).detectExistingCluster(!mustRestore, progress);
+        boolean clusterExists = new ClusterDiscovery(flags.initialMembers(), handshake, client)
+                .detectExistingCluster(!mustRestore, progress);
         if (clusterExists && isEmpty && flags.autoJoins()) {
             throw new RestartBootstrapException(
                     flags.initialMembers().membersExcept(flags.self().name()));
@@ -153,7 +160,8 @@ public final class ClusterBootstrap {
      * @param progress receives a description of what the node is waiting for
      * @throws IOException if the node must not participate; the message gives the reason and the remedy
      */
-    public void bootstrapOrJoin(RaftNode node, RaftStarter starter, Consumer<String> progress) throws IOException, InterruptedException {
+    public void bootstrapOrJoin(RaftNode node, RaftStarter starter, Consumer<String> progress)
+            throws IOException, InterruptedException {
         if (nodeIdentity.get().isJoining()) {
             joinLoop.awaitClusterId(progress);
             startRaft(starter);
@@ -163,15 +171,17 @@ public final class ClusterBootstrap {
         }
         if (!flags.joinAddresses().isEmpty()) {
             if (!flags.autoJoins()) {
-                logger.info("--cluster.join has no effect: the data directory belongs to cluster {}", nodeIdentity.clusterId());
+                logger.info(
+                        "--cluster.join has no effect: the data directory belongs to cluster {}",
+                        nodeIdentity.clusterId());
             }
             if (wasBootstrappedAlone()) {
                 // The node may have bootstrapped its own cluster although it was meant to join another.
                 joinLoop.requireSameCluster();
             }
         }
-        ClusterConfiguration members =
-                StoredConfiguration.read(nodeIdentity.directory(), nodeIdentity.clusterId()).orElse(ClusterConfiguration.NONE);
+        ClusterConfiguration members = StoredConfiguration.read(nodeIdentity.directory(), nodeIdentity.clusterId())
+                .orElse(ClusterConfiguration.NONE);
         Optional<InitialMembers> initialMembers = initialMembers().or(() -> findInitialMembers(members));
         if (initialMembers.isEmpty()) {
             startRaft(starter);
@@ -239,7 +249,8 @@ public final class ClusterBootstrap {
         Thread thread = new Thread(
                 () -> {
                     try {
-                        initialBootstrap.completeHandshakes(name -> isInitialMember(name, node.configuration()), logger::warn);
+                        initialBootstrap.completeHandshakes(
+                                name -> isInitialMember(name, node.configuration()), logger::warn);
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     }

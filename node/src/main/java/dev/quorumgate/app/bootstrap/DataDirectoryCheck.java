@@ -34,7 +34,8 @@ public final class DataDirectoryCheck {
      * @throws IOException if the directory belongs to another node, which the message names
      * @throws MemberRemovedException if the node was removed from its cluster
      */
-    public static DataDirectory.Identity loadOrCreateIdentity(DataDirectory directory, NodeConfig.Cluster flags) throws IOException {
+    public static DataDirectory.Identity loadOrCreateIdentity(DataDirectory directory, NodeConfig.Cluster flags)
+            throws IOException {
         DataDirectory.Identity identity = dryRun(directory, flags);
         if (!directory.readIdentity().equals(Optional.of(identity))) {
             directory.writeIdentity(identity);
@@ -83,14 +84,16 @@ public final class DataDirectoryCheck {
         }
         // The ID derived from the member list is only for the handshake, after which the members derive the final
         // cluster ID.
-        String clusterId = flags.isStandalone() ? UUID.randomUUID().toString() : BootstrapIds.deriveHandshakeId(canonicalMemberList(flags));
-        DataDirectory.Identity identity =
-                DataDirectory.Identity.forBootstrap(flags.self().name(), clusterId, incarnation, canonicalMemberList(flags));
+        String clusterId = flags.isStandalone()
+                ? UUID.randomUUID().toString()
+                : BootstrapIds.deriveHandshakeId(canonicalMemberList(flags));
+        DataDirectory.Identity identity = DataDirectory.Identity.forBootstrap(
+                flags.self().name(), clusterId, incarnation, canonicalMemberList(flags));
         return flags.isStandalone() ? identity.asActiveMember() : identity;
     }
 
-    private static void requireMatchingFlags(DataDirectory directory, DataDirectory.Identity stored, NodeConfig.Cluster flags)
-            throws IOException {
+    private static void requireMatchingFlags(
+            DataDirectory directory, DataDirectory.Identity stored, NodeConfig.Cluster flags) throws IOException {
         String messagePrefix = "data directory '" + directory.path() + "' belongs to node '" + stored.node() + "' ";
         boolean isInitialMember = stored.id().suffix().isEmpty();
         boolean bootstrappedAlone = stored.initialMembers().equals(NO_MEMBER_LIST);
@@ -109,7 +112,8 @@ public final class DataDirectoryCheck {
         }
         if (stored.isJoining() && flags.joinAddresses().isEmpty()) {
             throw new IOException(messagePrefix + "which is waiting to be added to cluster " + stored.clusterId()
-                    + "; start it with --cluster.join, or give it an empty --storage.path" + describeLastStartup(directory));
+                    + "; start it with --cluster.join, or give it an empty --storage.path"
+                    + describeLastStartup(directory));
         }
         if (!flags.joinAddresses().isEmpty() || !isInitialMember) {
             return; // the Raft log defines the membership
@@ -136,7 +140,8 @@ public final class DataDirectoryCheck {
      * Returns advice to empty the data directory, but only for a single node. A cluster member's directory may hold the
      * last copy of a push.
      */
-    private static String adviseEmptyingDirectory(DataDirectory directory, DataDirectory.Identity stored) throws IOException {
+    private static String adviseEmptyingDirectory(DataDirectory directory, DataDirectory.Identity stored)
+            throws IOException {
         boolean isSingleNode = stored.wasCreatedAsSingleNode()
                 && StoredConfiguration.read(directory.path(), stored.clusterId())
                         .map(members -> members.allMembers().size() == 1)
@@ -185,10 +190,14 @@ public final class DataDirectoryCheck {
         Member current =
                 new Member(stored.id(), flags.self().raftAddress(), flags.self().adminAddress());
         if (previous.isEmpty()
-                && stored.announcedAddress().filter(addresses -> !addresses.equals(advertisedAddresses(flags))).isPresent()) {
+                && stored.announcedAddress()
+                        .filter(addresses -> !addresses.equals(advertisedAddresses(flags)))
+                        .isPresent()) {
             return stored.withJoinAddress(newNodeId(flags), advertisedAddresses(flags));
         }
-        if (previous.isEmpty() || previous.get().equals(current) || members.get().allMembers().size() == 1) {
+        if (previous.isEmpty()
+                || previous.get().equals(current)
+                || members.get().allMembers().size() == 1) {
             return stored;
         }
         if (flags.joinAddresses().isEmpty()) {

@@ -27,8 +27,8 @@ final class LogFormatBarrier {
     /**
      * Waits until the node has applied the newest log format, unless a member runs an older version or is down.
      *
-     * @param justBootstrapped true if all members have just completed the bootstrap handshake. They send no status report
-     *     until they know the cluster ID, so a failed request does not end the wait
+     * @param justBootstrapped true if all members have just completed the bootstrap handshake. They send no status
+     *     report until they know the cluster ID, so a failed request does not end the wait
      */
     static void await(RaftNode node, PeerClient client, boolean justBootstrapped) throws InterruptedException {
         if (isNewestFormatRecorded(node)) {

@@ -11,7 +11,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Rejects reads while another cluster lists this node as a member, because the results would lack that cluster's data.
  */
-public record MembershipCheckingReader(StateReader delegate, ForeignMembership foreignMembership) implements StateReader {
+public record MembershipCheckingReader(StateReader delegate, ForeignMembership foreignMembership)
+        implements StateReader {
     @Override
     public CompletableFuture<StateView> readLinearizable() {
         return foreignMembership

@@ -122,7 +122,8 @@ public final class PushgatewayTakeover {
                 throw new IOException(FLAG + ": '" + file + "' has disappeared since this node started; put it back");
             }
             markerFile.markSkipped();
-        } else if (isJoining && reader.latestView().history().imports().byKeyHash().isEmpty()) {
+        } else if (isJoining
+                && reader.latestView().history().imports().byKeyHash().isEmpty()) {
             // This node may replace a lost disk, and the cluster would not know which of these groups it has deleted.
             warnFileIgnored("this node has joined a cluster that has never migrated or imported groups");
             markerFile.markSkipped();

@@ -35,8 +35,8 @@ public final class TakeoverGate {
     }
 
     public CommandLog wrap(CommandLog log, Duration timeout) {
-        return (command, waited, isWanted) ->
-                runWhenOpen(() -> log.append(command, waited, isWanted), timeout.minus(waited), NotAppendedException::new);
+        return (command, waited, isWanted) -> runWhenOpen(
+                () -> log.append(command, waited, isWanted), timeout.minus(waited), NotAppendedException::new);
     }
 
     public StateReader wrap(StateReader reader, Duration timeout) {
@@ -65,7 +65,7 @@ public final class TakeoverGate {
         }
         return opened.copy()
                 .completeOnTimeout(false, timeout.toNanos(), TimeUnit.NANOSECONDS)
-                .thenCompose(
-                        isOpen -> isOpen ? request.get() : CompletableFuture.failedFuture(timeoutError.apply(reason.get())));
+                .thenCompose(isOpen ->
+                        isOpen ? request.get() : CompletableFuture.failedFuture(timeoutError.apply(reason.get())));
     }
 }

@@ -109,7 +109,8 @@ final class TakeoverImporter {
         }
         boolean isComplete = true;
         for (MetricFamily family : group.families()) {
-            Optional<String> refusal = awaitWithRetries(pushGroup(group.withFamilies(List.of(family)), Command.Scope.NAMED_FAMILIES));
+            Optional<String> refusal =
+                    awaitWithRetries(pushGroup(group.withFamilies(List.of(family)), Command.Scope.NAMED_FAMILIES));
             refusal.ifPresent(reason -> warnNotMigrated("a metric of the group", group, reason));
             isComplete &= refusal.isEmpty();
         }
@@ -138,7 +139,10 @@ final class TakeoverImporter {
     private void warnNotMigrated(String subject, PushgatewayGroup group, String reason) {
         if (++warningCount <= WARNINGS_MAX) {
             logger.warn(
-                    "{} {} was not migrated: {}", subject, Utf16.truncate(group.key().toString(), 200), reason);
+                    "{} {} was not migrated: {}",
+                    subject,
+                    Utf16.truncate(group.key().toString(), 200),
+                    reason);
         }
     }
 
@@ -146,6 +150,8 @@ final class TakeoverImporter {
         Command.ImportMetadata times = new Command.ImportMetadata(group.pushedAtNanos(), group.failedAtNanos());
         Push push = new Push(group.key(), scope, PushgatewayGroup.CONTENT_TYPE, Optional.of(times));
         return new PendingPush(
-                group, scope, service.push(CLIENT, push, RawBody.of(group.toPushBody().asReadOnlyByteBuffer())));
+                group,
+                scope,
+                service.push(CLIENT, push, RawBody.of(group.toPushBody().asReadOnlyByteBuffer())));
     }
 }

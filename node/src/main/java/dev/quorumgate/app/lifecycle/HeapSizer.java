@@ -108,7 +108,10 @@ public final class HeapSizer {
             GcOptions.withHeadroom(retainedBytes()).applyTo(jvm);
             thread.schedulePeriodically(
                     CHECK_MILLIS,
-                    () -> sizer.chooseOptions(sizer.newlyAllocatedBytes(), retainedBytes(), heapUsage().getCommitted())
+                    () -> sizer.chooseOptions(
+                                    sizer.newlyAllocatedBytes(),
+                                    retainedBytes(),
+                                    heapUsage().getCommitted())
                             .applyTo(jvm));
         });
         return thread;
@@ -144,8 +147,8 @@ public final class HeapSizer {
         if (holdChecks > 0) {
             return GcOptions.withHeadroom(retainedBytes);
         }
-        boolean isPeriodicTrim =
-                idleChecks++ % TRIM_PERIOD_CHECKS < TRIM_DURATION_CHECKS && committedBytes > initialBytes + 2 * SLACK_BYTES;
+        boolean isPeriodicTrim = idleChecks++ % TRIM_PERIOD_CHECKS < TRIM_DURATION_CHECKS
+                && committedBytes > initialBytes + 2 * SLACK_BYTES;
         boolean isLarge = committedBytes > Math.max(initialBytes, retainedBytes * 4 / 3) + SLACK_BYTES;
         if (isPeriodicTrim || (isLarge && trimAttempts < ATTEMPTS_MAX)) {
             trimAttempts++;

@@ -40,8 +40,8 @@ final class InMemoryCommandLog implements CommandLog, StateReader {
                     .flip();
             StateTransition transition = CommandExecutor.apply(view, CommandCodec.decode(index, entry));
             view = transition.next();
-            return CompletableFuture.completedFuture(
-                    OutcomeCodec.decode(OutcomeCodec.encode(transition.outcomes()), 1).get(0));
+            return CompletableFuture.completedFuture(OutcomeCodec.decode(OutcomeCodec.encode(transition.outcomes()), 1)
+                    .get(0));
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -55,7 +55,10 @@ public final class SampleRequests {
 
     /** Returns a PUT or POST request that pushes metrics in the text format. */
     public String buildTextPush(String method, int group, int value) {
-        return buildRequest(method + " /metrics" + groupingKeyPath(group), "text/plain", TEXT_BODY.replace("VALUE", Integer.toString(value)));
+        return buildRequest(
+                method + " /metrics" + groupingKeyPath(group),
+                "text/plain",
+                TEXT_BODY.replace("VALUE", Integer.toString(value)));
     }
 
     /** Returns a PUT request in the protobuf format, as sent by the Go client. */
@@ -69,7 +72,9 @@ public final class SampleRequests {
             throw new UncheckedIOException(e);
         }
         return buildRequest(
-                "PUT /metrics" + groupingKeyPath(group) + "/client/go", PROTOBUF_CONTENT_TYPE, body.toString(StandardCharsets.ISO_8859_1));
+                "PUT /metrics" + groupingKeyPath(group) + "/client/go",
+                PROTOBUF_CONTENT_TYPE,
+                body.toString(StandardCharsets.ISO_8859_1));
     }
 
     public String buildPing(int group) {
@@ -79,7 +84,8 @@ public final class SampleRequests {
     /** Returns an OTLP request that simulates a process that exports only once. */
     public String buildOtlpExport(int process) {
         long now = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
-        String body = OTLP_BODY.replace("PROCESS", Integer.toString(process))
+        String body = OTLP_BODY
+                .replace("PROCESS", Integer.toString(process))
                 .replace("START", Long.toString(now - TimeUnit.SECONDS.toNanos(1)))
                 .replace("END", Long.toString(now));
         return buildRequest("POST /v1/metrics", "application/json", body);
@@ -95,7 +101,7 @@ public final class SampleRequests {
     }
 
     private String buildRequest(String methodAndPath, String contentType, String body) {
-        return methodAndPath + " HTTP/1.1\r\n" + headers + "Content-Type: " + contentType + "\r\nContent-Length: " + body.length()
-                + "\r\n\r\n" + body;
+        return methodAndPath + " HTTP/1.1\r\n" + headers + "Content-Type: " + contentType + "\r\nContent-Length: "
+                + body.length() + "\r\n\r\n" + body;
     }
 }

@@ -55,8 +55,8 @@ public final class Supervisor implements NodeFaults {
         ExitReason reason = new ExitReason(fault, detail);
         boolean isFirst = exitReason.compareAndSet(null, reason);
         // Prefer any other fault to RAFT_STOPPED, which is the least specific.
-        exitReason.updateAndGet(
-                current -> current == null || (current.fault == Fault.RAFT_STOPPED && fault != current.fault) ? reason : current);
+        exitReason.updateAndGet(current ->
+                current == null || (current.fault == Fault.RAFT_STOPPED && fault != current.fault) ? reason : current);
         if (isFirst || fault != Fault.RAFT_STOPPED) {
             logger.error("this node stops: {}", detail);
         }

@@ -28,8 +28,8 @@ public final class TrainingClient {
      * Creates a client for the node at the given loopback port.
      *
      * @param headers extra header lines for every request, each terminated by CRLF
-     * @param initialCount the initial request counter, which must differ widely between clients so that they simulate distinct
-     *     OTLP processes
+     * @param initialCount the initial request counter, which must differ widely between clients so that they simulate
+     *     distinct OTLP processes
      */
     public TrainingClient(SocketFactory sockets, int port, String headers, int initialCount) {
         this.sockets = sockets;

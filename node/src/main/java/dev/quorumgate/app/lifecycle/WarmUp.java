@@ -103,11 +103,13 @@ public final class WarmUp {
         PushSettings settings = node.pushes().settings();
         PushService pushes = new PushService(
                 settings, log, new CommandAppender(log), MemoryBudget.forParsing(budgets), Optional.empty());
-        NodeServices warmUpServices = node.withPushService(pushes, log, new NodeMetrics(BuildInfo.load(), Optional.empty()));
+        NodeServices warmUpServices =
+                node.withPushService(pushes, log, new NodeMetrics(BuildInfo.load(), Optional.empty()));
         ServerLimits limits = ServerLimits.of(budgets, settings.bodyBytesMax(), false);
         try (WebConfigFile emptyWebConfig = WebConfigFile.open(Optional.empty());
-                InProcessServer server =
-                        new NodeApi(warmUpServices, NodeConfig.Web.withDefaults(List.of()), emptyWebConfig, limits).servePushesInProcess()) {
+                InProcessServer server = new NodeApi(
+                                warmUpServices, NodeConfig.Web.withDefaults(List.of()), emptyWebConfig, limits)
+                        .servePushesInProcess()) {
             SampleRequests requests = new SampleRequests("Connection: close\r\n");
             for (int group = 0;
                     group < GROUPS && node.reader().latestView().position().sequence() < stopSequence;

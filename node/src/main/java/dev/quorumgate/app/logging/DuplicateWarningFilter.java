@@ -29,7 +29,8 @@ final class DuplicateWarningFilter extends Filter<ILoggingEvent> {
         // A leader resends a rejected snapshot several times a second, and Ratis logs an error each time.
         boolean isFailedSnapshot =
                 event.getLevel().equals(Level.ERROR) && event.getLoggerName().endsWith(".SnapshotInstallationHandler");
-        return (isRatisWarning(event) || isFailedSnapshot) && shouldSuppress(deduplicationKey(event), event.getTimeStamp())
+        return (isRatisWarning(event) || isFailedSnapshot)
+                        && shouldSuppress(deduplicationKey(event), event.getTimeStamp())
                 ? FilterReply.DENY
                 : FilterReply.NEUTRAL;
     }

@@ -43,7 +43,9 @@ public final class Logging {
      * exit.
      */
     public static void shutdownWithError(Logger caller, String error) {
-        findConsoleAppender().ifPresent(console -> console.stopWithLastLine(console.encodeLine(caller.getName(), Level.ERROR, error)));
+        findConsoleAppender()
+                .ifPresent(
+                        console -> console.stopWithLastLine(console.encodeLine(caller.getName(), Level.ERROR, error)));
     }
 
     /** Writes a final unformatted message and stops logging. */

@@ -30,7 +30,8 @@ public final class BindCheck {
     public static IOException toBindError(String flag, ListenAddress address, Exception cause) {
         String reason = address.toSocketAddress().isUnresolved()
                 ? "no host of this name is known; correct it, or the DNS or hosts file of this machine"
-                : ListenAddress.explainBindError(String.valueOf(Futures.rootCause(cause).getMessage()));
+                : ListenAddress.explainBindError(
+                        String.valueOf(Futures.rootCause(cause).getMessage()));
         return new IOException(flag + ": cannot listen on '" + address + "': " + reason, cause);
     }
 }

@@ -53,13 +53,19 @@ public final class HeapFlagsCheck {
         long seriesMax = (budgets.heapBytes() - HeapBudgets.BASE_BYTES) / SERIES_BYTES_MIN;
         return Stream.of(
                         byteSizeLimit("--push.max-body-size", config.push().bodyBytesMax(), budgets.bodyBytesMax()),
-                        byteSizeLimit("--storage.trash-size", config.trashBytes(), budgets.budgetOf(HeapBudgets.Component.TRASH)),
+                        byteSizeLimit(
+                                "--storage.trash-size",
+                                config.trashBytes(),
+                                budgets.budgetOf(HeapBudgets.Component.TRASH)),
                         byteSizeLimit("--otlp.sender-memory", senderBytes, budgets.senderBytesMax(senderBytes)),
                         new FlagLimit("--limit.groups", config.limits().groups(), groupsMax, groupsMax + " groups"),
                         new FlagLimit("--limit.series", config.limits().series(), seriesMax, seriesMax + " series"))
-                .filter(limit -> limit.value > limit.capacity && limit.value != StoreLimits.NONE && isExplicitlySet(config, limit.flag))
+                .filter(limit -> limit.value > limit.capacity
+                        && limit.value != StoreLimits.NONE
+                        && isExplicitlySet(config, limit.flag))
                 .map(limit -> limit.flag + " does not fit: a heap of " + ByteCount.format(budgets.heapBytes())
-                        + " has room for at most " + limit.formattedCapacity + "; lower it, or give the node more memory ("
+                        + " has room for at most " + limit.formattedCapacity
+                        + "; lower it, or give the node more memory ("
                         + Alarm.HEAP_SETTING + ")")
                 .toList();
     }

@@ -111,7 +111,8 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
         return certificates;
     }
 
-    private void addCertificateFromFile(String audience, NodeConfig.TlsFiles files, List<HostDiagnostics.Certificate> certificates) {
+    private void addCertificateFromFile(
+            String audience, NodeConfig.TlsFiles files, List<HostDiagnostics.Certificate> certificates) {
         Path file = files.certificate();
         try {
             CertificateChain chain =

@@ -31,8 +31,8 @@ public final class LeaderTasks {
      */
     public static SingleThreadExecutor startExpiry(RaftNode node, CommandLog log, RuleMetrics metrics) {
         Client leader = Client.forOperator(new Actor("(leader)", node.id().name()));
-        CommandLog countingLog =
-                (command, waited, isWanted) -> log.append(command, waited, isWanted).whenComplete((outcome, failure) -> {
+        CommandLog countingLog = (command, waited, isWanted) -> log.append(command, waited, isWanted)
+                .whenComplete((outcome, failure) -> {
                     if (outcome != null) {
                         metrics.recordExpired(command, outcome);
                     }
@@ -40,8 +40,11 @@ public final class LeaderTasks {
         CommandAppender appender = new CommandAppender(countingLog);
         Function<Command, CompletableFuture<Outcome>> append = command -> appender.append(leader, command);
         SingleThreadExecutor thread = new SingleThreadExecutor("expiry");
-        thread.schedulePeriodically(Expirer.INTERVAL_MILLIS, new Expirer(node::latestView, append, () -> isLeader(node), System::nanoTime)::run);
-        thread.schedulePeriodically(Expirer.INTERVAL_MILLIS, new EmptyLabelMerger(node::latestView, append, () -> isLeader(node))::run);
+        thread.schedulePeriodically(
+                Expirer.INTERVAL_MILLIS,
+                new Expirer(node::latestView, append, () -> isLeader(node), System::nanoTime)::run);
+        thread.schedulePeriodically(
+                Expirer.INTERVAL_MILLIS, new EmptyLabelMerger(node::latestView, append, () -> isLeader(node))::run);
         RunPruner pruner = new RunPruner(node::latestView, append, () -> isLeader(node));
         thread.schedulePeriodically(RunPruner.INTERVAL_MILLIS, () -> pruner.run(Instant.now()));
         GaugeSumRecounter recounter = new GaugeSumRecounter(node::latestView, append, () -> isLeader(node));

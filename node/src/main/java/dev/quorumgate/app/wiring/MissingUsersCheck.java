@@ -19,7 +19,9 @@ public final class MissingUsersCheck {
     public static void warnAboutLockouts(String node, StateView view, WebConfigFile webConfig) {
         AccessUserCheck.of(view.rules().document())
                 .findProblems(Map.of(
-                        node, HostDiagnosticsCollector.toAuthenticationConfig(webConfig.state().config())))
+                        node,
+                        HostDiagnosticsCollector.toAuthenticationConfig(
+                                webConfig.state().config())))
                 .stream()
                 .filter(AccessUserCheck.Problem::locksOut)
                 .forEach(problem -> logger.warn("the access rules lock clients out: {}", problem.formatMessage()));

@@ -113,11 +113,13 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
     }
 
     /** Returns this node's status report once the given log index has been applied or the timeout has expired. */
-    public CompletableFuture<NodeReport> reportWhenApplied(long appliedIndex, boolean withRefusedPushes, Duration timeout) {
+    public CompletableFuture<NodeReport> reportWhenApplied(
+            long appliedIndex, boolean withRefusedPushes, Duration timeout) {
         CompletableFuture<Boolean> applied =
                 appliedIndex <= 0 ? CompletableFuture.completedFuture(true) : node.awaitApplied(appliedIndex, timeout);
         return applied.thenApplyAsync(
-                        unused -> withRefusedPushes ? reporter.buildReportWithRefusals() : reporter.buildReport(), reportExecutor::run)
+                        unused -> withRefusedPushes ? reporter.buildReportWithRefusals() : reporter.buildReport(),
+                        reportExecutor::run)
                 .orTimeout(timeout.plus(GRACE).toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         new NodeException("it hangs while creating its status report; check its disk")));
@@ -141,7 +143,8 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
         return isSelf(member)
                 ? reportWhenApplied(0, true, timeout)
                 : peers.fetchReportWithRefusals(member, timeout)
-                        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(toUnreachableError(member, failure)));
+                        .exceptionallyCompose(
+                                failure -> CompletableFuture.failedFuture(toUnreachableError(member, failure)));
     }
 
     @Override
@@ -154,10 +157,11 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
         return findConfirmedLeader(timeout)
                 .thenComposeAsync(
                         leader -> {
-                            CompletableFuture<Long> barrier = isSelf(leader) ? node.appendBarrier() : peers.appendBarrier(leader, timeout);
+                            CompletableFuture<Long> barrier =
+                                    isSelf(leader) ? node.appendBarrier() : peers.appendBarrier(leader, timeout);
                             return barrier.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                                    .exceptionallyCompose(failure ->
-                                            CompletableFuture.failedFuture(toBarrierError(leader, Futures.unwrap(failure))));
+                                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                                            toBarrierError(leader, Futures.unwrap(failure))));
                         },
                         barrierExecutor::run);
     }
@@ -206,12 +210,15 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
         if (isSelf(member)) {
             alarms.onVerificationResult(isSame, index);
         } else {
-            Futures.whenDone(peers.sendVerificationResult(member, isSame, index, COMPARISON_TIMEOUT), (report, failure) -> {
-                if (failure != null) {
-                    logger.warn(
-                            "cannot send the result of the comparison to {}", member.name(), Futures.unwrap(failure));
-                }
-            });
+            Futures.whenDone(
+                    peers.sendVerificationResult(member, isSame, index, COMPARISON_TIMEOUT), (report, failure) -> {
+                        if (failure != null) {
+                            logger.warn(
+                                    "cannot send the result of the comparison to {}",
+                                    member.name(),
+                                    Futures.unwrap(failure));
+                        }
+                    });
         }
     }
 

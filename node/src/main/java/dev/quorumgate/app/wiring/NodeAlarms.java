@@ -104,13 +104,20 @@ public final class NodeAlarms implements PeerNotifications {
         foreignMembership = node.foreignMembership();
         fileProblem = files.problem();
 
-        DiskSpaceMonitor.NodeControl diskCallbacks = createDiskMonitorCallbacks(node, admission, supervisor, shutdownHook);
+        DiskSpaceMonitor.NodeControl diskCallbacks =
+                createDiskMonitorCallbacks(node, admission, supervisor, shutdownHook);
         diskMonitor = monitors.register(
                 "disk watch",
-                DiskSpaceMonitor.start(nodeName, config.storage(), config.storageReserveBytes(), registry, diskCallbacks));
+                DiskSpaceMonitor.start(
+                        nodeName, config.storage(), config.storageReserveBytes(), registry, diskCallbacks));
         registerHeapConsumers(node, config, heapUsage);
         heapMonitor = monitors.register(
-                "heap watch", HeapMonitor.start(heapUsage, createHeapMonitorCallbacks(node, healthState.readMemoryBudget()), nodeName, registry));
+                "heap watch",
+                HeapMonitor.start(
+                        heapUsage,
+                        createHeapMonitorCallbacks(node, healthState.readMemoryBudget()),
+                        nodeName,
+                        registry));
         fsyncMonitor = monitors.register("sync watch", FsyncMonitor.start(node::statistics, nodeName, registry));
         leaderMonitor = new LeaderMonitor(node.id(), registry, config.raft().electionTimeout(), System::nanoTime);
         supervisor.readiness().setHealthCheck(leaderMonitor::unhealthyReason);
@@ -126,10 +133,13 @@ public final class NodeAlarms implements PeerNotifications {
         healthState.setMemberPoller(poller::poll);
         thread.schedulePeriodically(ReportPoller.PERIOD_MILLIS, poller::poll);
 
-        monitors.register("health watch", new HealthMonitor(node, reports, registry, files.certificateExpiry()).start());
-        monitors.register("config watch", new SingleThreadExecutor("config-watch")).schedulePeriodically(FILE_CHECK_MILLIS, this::checkConfigFiles);
+        monitors.register(
+                "health watch", new HealthMonitor(node, reports, registry, files.certificateExpiry()).start());
+        monitors.register("config watch", new SingleThreadExecutor("config-watch"))
+                .schedulePeriodically(FILE_CHECK_MILLIS, this::checkConfigFiles);
         monitors.register("snapshot watch", new SingleThreadExecutor("snapshot-watch"))
-                .schedulePeriodically(FILE_CHECK_MILLIS, () -> node.findSnapshotCorruption().ifPresent(this::onSnapshotCorrupt));
+                .schedulePeriodically(
+                        FILE_CHECK_MILLIS, () -> node.findSnapshotCorruption().ifPresent(this::onSnapshotCorrupt));
     }
 
     AlarmRegistry registry() {
@@ -262,13 +272,17 @@ public final class NodeAlarms implements PeerNotifications {
             public LongSupplier releaseMemory() {
                 return readMemory.releaseMemory(
                         node.latestView(),
-                        node.barrierView().map(view -> new ReadMemoryBudget.RetainedView(view, node::releaseBarrierView)).stream()
+                        node
+                                .barrierView()
+                                .map(view -> new ReadMemoryBudget.RetainedView(view, node::releaseBarrierView))
+                                .stream()
                                 .toList());
             }
 
             @Override
             public CompletableFuture<Void> catchUp() {
-                return node.readLinearizable().thenRun(() -> {}); // drops the view, which would keep old groups in the heap
+                return node.readLinearizable()
+                        .thenRun(() -> {}); // drops the view, which would keep old groups in the heap
             }
         };
     }

@@ -25,8 +25,8 @@ public final class NodeHealthState {
         alarmRegistry = new AlarmRegistry(clock, this::pollMembers);
         heapUsage = new HeapUsage(heap, config.otlp().senderBytes());
         readMemoryBudget = new ReadMemoryBudget(heap);
-        pushAdmission =
-                new PushAdmission(config.trashBytes(), config.otlp().senderBytes(), heapUsage::toReport, this::pollMembers);
+        pushAdmission = new PushAdmission(
+                config.trashBytes(), config.otlp().senderBytes(), heapUsage::toReport, this::pollMembers);
         heapUsage.register(HeapBudgets.Component.SCRAPE_CACHE, readMemoryBudget.cache()::heapBytes);
     }
 

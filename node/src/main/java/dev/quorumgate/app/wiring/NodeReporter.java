@@ -82,7 +82,8 @@ public final class NodeReporter {
                 .setMember(self.get().toProto())
                 .setWebUrl(webUrl.get())
                 .setVersion(version)
-                .setRole(status.map(raftStatus -> toProtoRole(raftStatus.role())).orElse(Role.SILENT))
+                .setRole(
+                        status.map(raftStatus -> toProtoRole(raftStatus.role())).orElse(Role.SILENT))
                 .setLeader(node.leader().map(leader -> leader.id().toString()).orElse(""))
                 .setTerm(status.map(RaftStatus::term).orElse(0L))
                 .setCommitIndex(status.map(RaftStatus::commitIndex).orElse(-1L))
@@ -98,8 +99,9 @@ public final class NodeReporter {
                 .setDiskFreeBytes(disk.freeBytes())
                 .setDiskTotalBytes(disk.totalBytes())
                 .setDiskReserveBytes(disk.reserveBytes())
-                .addAllAlarms(
-                        alarms.registry().activeAlarms().stream().map(Alarm::toProto).toList())
+                .addAllAlarms(alarms.registry().activeAlarms().stream()
+                        .map(Alarm::toProto)
+                        .toList())
                 .setDrained(readiness.isDrained())
                 .setStopState(readiness.stopState())
                 .setUnreadyBecause(readiness.notReadyReason().orElse(""))
@@ -119,15 +121,16 @@ public final class NodeReporter {
                 .setEntryBytesMax(node.entryBytesMax())
                 .addAllFollowers(
                         statistics.map(ReplicationStatistics::followers).orElse(List.of()))
-                .addAllWaiting(
-                        toProtoAddresses(node.joiningNodes().stream().map(JoiningNode::node).toList()))
+                .addAllWaiting(toProtoAddresses(
+                        node.joiningNodes().stream().map(JoiningNode::node).toList()))
                 .addAllLeaderless(alarms.memberReports().snapshot(configuration, node.id()).stream()
                         .filter(MemberStatus::isLeaderless)
                         .map(other -> other.member().id().toString())
                         .toList())
                 .setPushesRefusedBecause(alarms.pushRefusalReason().orElse(""));
         node.barrierView()
-                .ifPresent(barrierView -> report.setMarkedIndex(barrierView.position().appliedIndex())
+                .ifPresent(barrierView -> report.setMarkedIndex(
+                                barrierView.position().appliedIndex())
                         .setMarkedHash(barrierView.position().comparableHash())
                         .setMarkedGroups(barrierView.byKey().size()));
         return new NodeReport(report.build());

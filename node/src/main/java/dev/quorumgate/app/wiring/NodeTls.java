@@ -47,13 +47,15 @@ public final class NodeTls implements Closeable {
         NodeConfig.TlsFiles adminFiles = flags.adminTls().orElse(files);
         ReloadingTls operators = adminFiles.equals(files)
                 ? members
-                : loadCertificates("--admin.tls-cert-file", adminFiles, flags.self().host());
+                : loadCertificates(
+                        "--admin.tls-cert-file", adminFiles, flags.self().host());
         NodeTls tls = new NodeTls(members, operators);
         tls.reloaders.forEach(ReloadingTls::startWatching);
         return Optional.of(tls);
     }
 
-    private static ReloadingTls loadCertificates(String flag, NodeConfig.TlsFiles files, String host) throws IOException {
+    private static ReloadingTls loadCertificates(String flag, NodeConfig.TlsFiles files, String host)
+            throws IOException {
         ReloadingTls tls;
         try {
             tls = ReloadingTls.open(new PemFiles(files.certificate(), files.key(), files.caCerts()));
@@ -82,7 +84,10 @@ public final class NodeTls implements Closeable {
 
     /** Returns why the certificate files on disk cannot be used, or empty if they are valid. */
     public Optional<String> certificateProblem() {
-        return reloaders.stream().map(ReloadingTls::reloadError).flatMap(Optional::stream).findFirst();
+        return reloaders.stream()
+                .map(ReloadingTls::reloadError)
+                .flatMap(Optional::stream)
+                .findFirst();
     }
 
     /** Returns the TLS configuration for connections between members. */

@@ -60,7 +60,8 @@ final class RaftClusterPeers implements ClusterPeers {
     }
 
     @Override
-    public CompletableFuture<NodeReport> requestReport(Member member, boolean pushesRefused, long term, Duration timeout) {
+    public CompletableFuture<NodeReport> requestReport(
+            Member member, boolean pushesRefused, long term, Duration timeout) {
         boolean needsLeader = node.leader().isEmpty() && !node.fencingState().isFenced();
         return peers.pollReport(
                 member, pushesRefused, term, needsLeader ? Optional.of(node.id()) : Optional.empty(), timeout);

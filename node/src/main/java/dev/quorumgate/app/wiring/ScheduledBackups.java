@@ -83,7 +83,8 @@ public final class ScheduledBackups {
         worker.run(() -> backUpIfDue(directory));
         worker.schedulePeriodically(capAtHalfInterval(CHECK_PERIOD).toMillis(), () -> backUpIfDue(directory));
         SingleThreadExecutor stallMonitor = new SingleThreadExecutor("backup-watch");
-        stallMonitor.schedulePeriodically(STALL_THRESHOLD.toMillis() / 2, () -> describeStalledAttempt().ifPresent(this::logFailure));
+        stallMonitor.schedulePeriodically(
+                STALL_THRESHOLD.toMillis() / 2, () -> describeStalledAttempt().ifPresent(this::logFailure));
         return () -> {
             worker.close();
             stallMonitor.close();
@@ -92,7 +93,11 @@ public final class ScheduledBackups {
 
     /** Returns the backup status without accessing the backup directory. Safe to call from any thread. */
     public BackupStatus status() {
-        return new BackupStatus(settings.directory(), settings.interval(), newestFile, describeStalledAttempt().or(() -> failure));
+        return new BackupStatus(
+                settings.directory(),
+                settings.interval(),
+                newestFile,
+                describeStalledAttempt().or(() -> failure));
     }
 
     private Optional<String> describeStalledAttempt() {

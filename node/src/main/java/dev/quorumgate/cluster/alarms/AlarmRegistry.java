@@ -47,7 +47,8 @@ public final class AlarmRegistry {
 
     /** Raises an alarm, or updates its message if the alarm is already active. */
     public synchronized void raise(Alarm.Kind kind, String member, String detail) {
-        Optional<Alarm> existing = activeAlarms.stream().filter(matchesKindAndMember(kind, member)).findFirst();
+        Optional<Alarm> existing =
+                activeAlarms.stream().filter(matchesKindAndMember(kind, member)).findFirst();
         Alarm alarm = new Alarm(kind, member, existing.map(Alarm::since).orElseGet(clock::instant), detail);
         List<Alarm> updated = new ArrayList<>(activeAlarms);
         updated.removeIf(matchesKindAndMember(kind, member));
@@ -66,7 +67,9 @@ public final class AlarmRegistry {
     /** Clears the member's alarm of the given kind, if the alarm is active. */
     public synchronized void clear(Alarm.Kind kind, String member) {
         if (isRaised(kind, member)) {
-            activeAlarms = activeAlarms.stream().filter(matchesKindAndMember(kind, member).negate()).toList();
+            activeAlarms = activeAlarms.stream()
+                    .filter(matchesKindAndMember(kind, member).negate())
+                    .toList();
             logger.atInfo()
                     .addKeyValue("alarm", kind)
                     .addKeyValue("member", member)

@@ -104,10 +104,11 @@ public final class DiskSpaceMonitor implements Closeable {
      * @param self the name of this node
      * @throws IOException if the free space cannot be read
      */
-    public static DiskSpaceMonitor start(String self, Path storage, long reserveBytes, AlarmRegistry alarms, NodeControl node)
-            throws IOException {
+    public static DiskSpaceMonitor start(
+            String self, Path storage, long reserveBytes, AlarmRegistry alarms, NodeControl node) throws IOException {
         Map<Path, FileStore> disks = findFileStores(storage);
-        DiskSpaceMonitor monitor = new DiskSpaceMonitor(() -> findLeastFreeSpace(disks, reserveBytes), self, alarms, node);
+        DiskSpaceMonitor monitor =
+                new DiskSpaceMonitor(() -> findLeastFreeSpace(disks, reserveBytes), self, alarms, node);
         monitor.check();
         monitor.thread.schedulePeriodically(monitor::periodMillis, monitor::check);
         return monitor;
@@ -171,7 +172,9 @@ public final class DiskSpaceMonitor implements Closeable {
      */
     long periodMillis() {
         boolean hasAmpleSpace = latest.disk.freeBytes() - 3 * latest.disk.reserveBytes() >= AMPLE_BYTES;
-        return hasAmpleSpace && !lastReadFailed && !alarms.isRaised(Alarm.Kind.NOSPACE, self) ? IDLE_CHECK_MILLIS : CHECK_MILLIS;
+        return hasAmpleSpace && !lastReadFailed && !alarms.isRaised(Alarm.Kind.NOSPACE, self)
+                ? IDLE_CHECK_MILLIS
+                : CHECK_MILLIS;
     }
 
     private void compactLogIfSpaceIsLow(DirectorySpace space) {

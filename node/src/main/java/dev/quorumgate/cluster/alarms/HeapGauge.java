@@ -27,7 +27,8 @@ final class HeapGauge {
         HeapGauge gauge = new HeapGauge();
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             if (collector instanceof NotificationEmitter emitter) {
-                emitter.addNotificationListener((notification, handback) -> gauge.onGcNotification(notification), null, null);
+                emitter.addNotificationListener(
+                        (notification, handback) -> gauge.onGcNotification(notification), null, null);
             }
         }
         return gauge;

@@ -16,8 +16,8 @@ import java.util.function.LongSupplier;
  * the store is growing or the heap is almost exhausted.
  *
  * <p>Reads must not cause the alarm. They release memory before the second GC, and what they still retain is not
- * counted. Next, the monitor reports {@linkplain HeapContents#setUnderPressure memory pressure}, and gives the leader a few seconds
- * to shrink the replicated tables: the trash, OTLP senders and idempotency keys.
+ * counted. Next, the monitor reports {@linkplain HeapContents#setUnderPressure memory pressure}, and gives the leader a
+ * few seconds to shrink the replicated tables: the trash, OTLP senders and idempotency keys.
  *
  * <p>A node that is catching up may hold groups that the cluster has since deleted, and its alarm would make all
  * members reject pushes. The second GC therefore counts only once the node has caught up, or if the heap is almost
@@ -286,7 +286,8 @@ public final class HeapMonitor implements Closeable {
     }
 
     private boolean isGcDue(long used) {
-        return hasGrown || checksSinceGc >= (used < CRITICAL_RATIO * maxBytes ? GC_INTERVAL_CHECKS : URGENT_GC_INTERVAL_CHECKS);
+        return hasGrown
+                || checksSinceGc >= (used < CRITICAL_RATIO * maxBytes ? GC_INTERVAL_CHECKS : URGENT_GC_INTERVAL_CHECKS);
     }
 
     private boolean hasStoreGrown() {

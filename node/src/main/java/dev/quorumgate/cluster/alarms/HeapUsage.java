@@ -58,9 +58,14 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
     /** Registers the groups and the replicated tables (trash, OTLP senders and idempotency keys) as heap consumers. */
     public void registerState(Supplier<StateView> views) {
         latestView = views;
-        register(HeapBudgets.Component.TRASH, () -> views.get().history().trash().bytes());
-        register(HeapBudgets.Component.SENDERS, () -> views.get().history().senders().bytes());
-        register(HeapBudgets.Component.KEYS, () -> views.get().history().usedQuota().keys() * HeapBudgets.KEY_BYTES);
+        register(
+                HeapBudgets.Component.TRASH, () -> views.get().history().trash().bytes());
+        register(
+                HeapBudgets.Component.SENDERS,
+                () -> views.get().history().senders().bytes());
+        register(
+                HeapBudgets.Component.KEYS,
+                () -> views.get().history().usedQuota().keys() * HeapBudgets.KEY_BYTES);
     }
 
     /**
@@ -87,7 +92,8 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
     public List<ComponentUsage> componentUsages() {
         List<ComponentUsage> usages = new ArrayList<>();
         usages.add(new ComponentUsage("groups", "groups", this::storeBytes, budgets.groupBytes()));
-        usageByComponent.forEach((component, used) -> usages.add(new ComponentUsage(component.label(), component.displayName(), used, budgetOf(component))));
+        usageByComponent.forEach((component, used) ->
+                usages.add(new ComponentUsage(component.label(), component.displayName(), used, budgetOf(component))));
         return usages;
     }
 
@@ -117,7 +123,8 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
     @Override
     public long requestBytes() {
         return usageByComponent.entrySet().stream()
-                .filter(component -> component.getKey().isRequestScoped() && component.getKey() != HeapBudgets.Component.PARSING)
+                .filter(component ->
+                        component.getKey().isRequestScoped() && component.getKey() != HeapBudgets.Component.PARSING)
                 .mapToLong(component -> component.getValue().getAsLong())
                 .sum();
     }

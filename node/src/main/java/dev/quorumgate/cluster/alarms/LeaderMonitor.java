@@ -92,7 +92,8 @@ public final class LeaderMonitor {
         if (local.leader().isEmpty()) {
             return local.isFenced() || local.members().voters().isEmpty() ? State.FINE : State.NO_LEADER;
         }
-        boolean hasOtherLeader = otherLeaderNanos.stream().anyMatch(seenNanos -> now - seenNanos <= MemberStatus.RECENT_AGE_MAX.toNanos())
+        boolean hasOtherLeader = otherLeaderNanos.stream()
+                        .anyMatch(seenNanos -> now - seenNanos <= MemberStatus.RECENT_AGE_MAX.toNanos())
                 || others.stream()
                         .flatMap(other -> other.recentReport().stream())
                         .anyMatch(report -> report.role() == RaftStatus.Role.LEADER);

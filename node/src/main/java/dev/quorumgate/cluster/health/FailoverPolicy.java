@@ -47,8 +47,10 @@ record FailoverPolicy(Duration electionTimeout, Duration pushTimeout) {
                 .sorted(Comparator.comparing(NodeReport::syncLatency))
                 .limit(needed)
                 .toList();
-        Stream<NodeReport> requiredVoters = fastest.size() == needed ? fastest.stream() : FencingPolicy.recentVoterReports(others);
-        return requiredVoters.map(NodeReport::syncLatency)
+        Stream<NodeReport> requiredVoters =
+                fastest.size() == needed ? fastest.stream() : FencingPolicy.recentVoterReports(others);
+        return requiredVoters
+                .map(NodeReport::syncLatency)
                 .max(Comparator.naturalOrder())
                 .orElse(Duration.ZERO);
     }

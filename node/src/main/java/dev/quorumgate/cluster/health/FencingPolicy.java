@@ -54,8 +54,11 @@ final class FencingPolicy {
         if (detected.isPresent() || goodTicks >= RECOVERY_TICKS) {
             impairment = detected;
         }
-        faultScore = detected.isPresent() ? Math.min(2 * FREQUENT_FAULT_SCORE, faultScore + BAD_TICK_WEIGHT) : Math.max(0, faultScore - 1);
-        isPersistent = impairment.isPresent() && (isPersistent || badTicks > GRACE_TICKS || faultScore > FREQUENT_FAULT_SCORE);
+        faultScore = detected.isPresent()
+                ? Math.min(2 * FREQUENT_FAULT_SCORE, faultScore + BAD_TICK_WEIGHT)
+                : Math.max(0, faultScore - 1);
+        isPersistent =
+                impairment.isPresent() && (isPersistent || badTicks > GRACE_TICKS || faultScore > FREQUENT_FAULT_SCORE);
         backoffTicks = isPersistent ? Math.max(0, backoffTicks - 1) : 0;
         if (!isFenced) {
             isFenced = badTicks > GRACE_TICKS
@@ -67,7 +70,8 @@ final class FencingPolicy {
             isFenced = false;
             backoffTicks = BACKOFF_TICKS;
         } else {
-            isFenced = isPersistent && hasHealthyQuorum(others, voters, report -> !report.hasAlarm(Alarm.Kind.IMPAIRED));
+            isFenced =
+                    isPersistent && hasHealthyQuorum(others, voters, report -> !report.hasAlarm(Alarm.Kind.IMPAIRED));
         }
     }
 
@@ -102,7 +106,8 @@ final class FencingPolicy {
                 .toList();
         return healthy.stream()
                 .anyMatch(candidate -> healthy.stream()
-                                .filter(other -> !candidate.cannotReach(other.self().id()))
+                                .filter(other ->
+                                        !candidate.cannotReach(other.self().id()))
                                 .count()
                         >= QuorumSafety.quorumSizeOf(voters));
     }

@@ -88,8 +88,10 @@ public final class HealthMonitor implements Closeable {
         ClusterConfiguration members = node.configuration();
         List<MemberStatus> others = reports.snapshot(members, node.id());
         // A single node needs no early warning, so its idle disk may sleep.
-        boolean isProbing = members.allMembers().size() > 1 || fencing.impairment().isPresent();
-        Duration probeWait = isProbing ? disk.tick(progress.blockingStoreDirectory().orElse(progress.directory())) : Duration.ZERO;
+        boolean isProbing =
+                members.allMembers().size() > 1 || fencing.impairment().isPresent();
+        Duration probeWait =
+                isProbing ? disk.tick(progress.blockingStoreDirectory().orElse(progress.directory())) : Duration.ZERO;
         Duration logWait = writeTimer.tick(progress.written());
         Duration diskWait = Collections.max(List.of(probeWait, logWait, writeTimer.lastStallDuration()));
         int voters = members.voters().size();

@@ -43,7 +43,8 @@ final class LinkMonitor implements Closeable {
                 .toList();
         return partitionedVoters.isEmpty() || voters - partitionedVoters.size() >= QuorumSafety.quorumSizeOf(voters)
                 ? Optional.empty()
-                : Optional.of(Impairment.withPushForwarding(String.join(" and ", partitionedVoters) + " cannot reach its admin port"));
+                : Optional.of(Impairment.withPushForwarding(
+                        String.join(" and ", partitionedVoters) + " cannot reach its admin port"));
     }
 
     Set<NodeId> findUnreachableMembers(List<MemberStatus> others) {
@@ -59,7 +60,9 @@ final class LinkMonitor implements Closeable {
      */
     private boolean cannotReachThisNode(MemberStatus other) {
         return other.nowNanos() - other.stableSinceNanos() > MemberStatus.RECENT_AGE_MAX.toNanos()
-                && other.recentReport().filter(report -> report.cannotReach(self)).isPresent();
+                && other.recentReport()
+                        .filter(report -> report.cannotReach(self))
+                        .isPresent();
     }
 
     private LinkProbe getOrCreateProbe(MemberStatus other) {

@@ -35,7 +35,9 @@ class LinkProbe implements Closeable {
      */
     void tick(boolean isResponding) {
         if (attempts.size() == CONNECT_TIMEOUT_TICKS) {
-            attempts.remove().ifPresent(socket -> consecutiveFailures = finishConnectAndClose(socket) ? 0 : consecutiveFailures + 1);
+            attempts.remove()
+                    .ifPresent(socket ->
+                            consecutiveFailures = finishConnectAndClose(socket) ? 0 : consecutiveFailures + 1);
         }
         if (isResponding) {
             consecutiveFailures = 0;

@@ -53,7 +53,8 @@ final class ClockSkewMonitor {
     void compareMemberClock(String member, Instant requestTime, Instant memberTime, Duration roundTrip) {
         Duration ahead = Duration.between(requestTime.plus(roundTrip.dividedBy(2)), memberTime);
         boolean isSkewed = ahead.abs().compareTo(TOLERANCE.plus(roundTrip.dividedBy(2))) > 0;
-        int streak = streaks.merge(member, isSkewed ? 1 : -1, (previous, step) -> previous * step > 0 ? previous + step : step);
+        int streak = streaks.merge(
+                member, isSkewed ? 1 : -1, (previous, step) -> previous * step > 0 ? previous + step : step);
         if (streak >= STREAK_MIN) {
             alarms.raise(
                     Alarm.Kind.CLOCK_SKEW,
@@ -84,7 +85,9 @@ final class ClockSkewMonitor {
 
     /** Returns false if the latest comparison found the member's clock skewed. */
     boolean isClockInSync(String member) {
-        return member.equals(self) ? !alarms.isRaised(Alarm.Kind.CLOCK_SKEW, self) : streaks.getOrDefault(member, -1) < 0;
+        return member.equals(self)
+                ? !alarms.isRaised(Alarm.Kind.CLOCK_SKEW, self)
+                : streaks.getOrDefault(member, -1) < 0;
     }
 
     /**

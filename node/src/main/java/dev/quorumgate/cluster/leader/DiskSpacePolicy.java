@@ -24,7 +24,8 @@ final class DiskSpacePolicy {
      * @param outOfMemory true if the voter has raised {@code NOMEMORY}
      * @param unresponsive true if the voter has not responded recently
      */
-    record Voter(String name, boolean diskFull, boolean outOfMemory, boolean unresponsive, Optional<NodeReport.Disk> disk) {
+    record Voter(
+            String name, boolean diskFull, boolean outOfMemory, boolean unresponsive, Optional<NodeReport.Disk> disk) {
         private String describeDiskSpace() {
             return disk.map(space -> name + " (" + ByteCount.format(space.freeBytes()) + " free, "
                             + ByteCount.format(space.reserveBytes()) + " must stay free)")
@@ -45,8 +46,9 @@ final class DiskSpacePolicy {
                     + "). Scrapes and deletions still work");
         }
         int quorumSize = QuorumSafety.quorumSizeOf(voters.size());
-        long votersWithSpace =
-                voters.stream().filter(voter -> !voter.diskFull && !voter.unresponsive).count();
+        long votersWithSpace = voters.stream()
+                .filter(voter -> !voter.diskFull && !voter.unresponsive)
+                .count();
         List<String> diskFull = voters.stream()
                 .filter(Voter::diskFull)
                 .map(Voter::describeDiskSpace)

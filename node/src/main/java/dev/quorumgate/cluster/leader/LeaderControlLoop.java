@@ -41,7 +41,8 @@ public final class LeaderControlLoop implements ReportPoller.Listener {
     }
 
     @Override
-    public boolean onStatusUpdate(LocalState local, List<MemberStatus> others, Optional<MemberStatus.Response> newResponse) {
+    public boolean onStatusUpdate(
+            LocalState local, List<MemberStatus> others, Optional<MemberStatus.Response> newResponse) {
         leaderTerm = leaderTerm.advance(local, nanoTime.getAsLong());
         admission.updateLimits(local, localVoterStatus(local.self().name(), local.disk()), others, leaderTerm);
         if (admission.hasEntryLimits()) {
@@ -53,7 +54,10 @@ public final class LeaderControlLoop implements ReportPoller.Listener {
         compareClocks(followers, newResponse);
         clocks.compareClusterTime(local.isLeader() ? local.timeAhead() : Duration.ZERO);
         handover.transferIfNeeded(
-                local.isDrained(), alarms.isRaised(Alarm.Kind.CORRUPT, local.self().name()), followers, leaderTerm);
+                local.isDrained(),
+                alarms.isRaised(Alarm.Kind.CORRUPT, local.self().name()),
+                followers,
+                leaderTerm);
         return admission.pushRejectionReason().isPresent();
     }
 
@@ -74,13 +78,15 @@ public final class LeaderControlLoop implements ReportPoller.Listener {
         newResponse.ifPresent(response -> {
             String member = response.report().self().name();
             if (responsive.contains(member)) {
-                clocks.compareMemberClock(member, response.requestedAt(), response.report().wallClockTime(), response.roundTripTime());
+                clocks.compareMemberClock(
+                        member, response.requestedAt(), response.report().wallClockTime(), response.roundTripTime());
             }
         });
     }
 
     private DiskSpacePolicy.Voter localVoterStatus(String self, NodeReport.Disk disk) {
         boolean isFull = alarms.isRaised(Alarm.Kind.NOSPACE, self);
-        return new DiskSpacePolicy.Voter(self, isFull, alarms.isRaised(Alarm.Kind.NOMEMORY, self), false, Optional.of(disk));
+        return new DiskSpacePolicy.Voter(
+                self, isFull, alarms.isRaised(Alarm.Kind.NOMEMORY, self), false, Optional.of(disk));
     }
 }

@@ -60,8 +60,9 @@ final class LeaderHandover {
                 .filter(leaderTerm::hasRecentReport)
                 .flatMap(voter -> voter.recentReport().stream())
                 .filter(voter -> isDrained || !voter.hasAlarm(Alarm.Kind.CORRUPT))
-                .filter(voter ->
-                        isDrained || isCorrupt || voters.stream().anyMatch(other -> canReachPartitionedMember(voter, other, leaderTerm)))
+                .filter(voter -> isDrained
+                        || isCorrupt
+                        || voters.stream().anyMatch(other -> canReachPartitionedMember(voter, other, leaderTerm)))
                 .filter(voter -> voter.isReady() && voter.impairmentReason().isEmpty())
                 .max(Comparator.comparing((NodeReport voter) -> !voter.hasAlarm(Alarm.Kind.NOSPACE))
                         .thenComparing(voter -> !voter.hasAlarm(Alarm.Kind.CORRUPT))
@@ -88,7 +89,8 @@ final class LeaderHandover {
                 (ignored, failure) -> thread.execute(() -> {
                     isInProgress = false;
                     failures = failure == null ? 0 : Math.min(failures + 1, DOUBLINGS_MAX);
-                    nextAttemptNanos = nanoTime.getAsLong() + (failures == 0 ? 0 : INITIAL_BACKOFF.toNanos() << (failures - 1));
+                    nextAttemptNanos =
+                            nanoTime.getAsLong() + (failures == 0 ? 0 : INITIAL_BACKOFF.toNanos() << (failures - 1));
                     logger.atInfo()
                             .addKeyValue("to", successor.name())
                             .addKeyValue("result", failure == null ? "done" : Futures.unwrap(failure))

@@ -41,6 +41,7 @@ record LeaderTerm(long term, long sinceNanos, TableQuota inheritedQuota) {
 
     /** Returns whether the member's first status report of this term may still arrive. */
     boolean isAwaitingReport(MemberStatus member) {
-        return reportOf(member).isEmpty() && !(member.isVoter() ? isUnresponsive(member) : member.hasFailedSince(sinceNanos));
+        return reportOf(member).isEmpty()
+                && !(member.isVoter() ? isUnresponsive(member) : member.hasFailedSince(sinceNanos));
     }
 }

@@ -76,8 +76,9 @@ public final class PushAdmission implements WriteAdmission {
     public Optional<String> entryRejectionReason(int bytes) {
         return limits.entry()
                 .filter(limit -> bytes > limit.bytes())
-                .map(limit -> "it takes " + bytes + " bytes in the log, and node " + limit.limitingVoter() + " can store "
-                        + limit.bytes() + "; push less at a time, or give all nodes the same --push.max-body-size");
+                .map(limit -> "it takes " + bytes + " bytes in the log, and node " + limit.limitingVoter()
+                        + " can store " + limit.bytes()
+                        + "; push less at a time, or give all nodes the same --push.max-body-size");
     }
 
     @Override
@@ -98,10 +99,12 @@ public final class PushAdmission implements WriteAdmission {
     /** Returns whether the cluster is rejecting pushes, as far as this node knows. */
     public boolean isRejectingPushes() {
         LeaderDecision latest = leaderDecision;
-        return limits.refusal().isPresent() || (latest.refused && System.nanoTime() - latest.atNanos < DECISION_TTL_NANOS);
+        return limits.refusal().isPresent()
+                || (latest.refused && System.nanoTime() - latest.atNanos < DECISION_TTL_NANOS);
     }
 
-    void updateLimits(LocalState local, DiskSpacePolicy.Voter localVoter, List<MemberStatus> others, LeaderTerm leaderTerm) {
+    void updateLimits(
+            LocalState local, DiskSpacePolicy.Voter localVoter, List<MemberStatus> others, LeaderTerm leaderTerm) {
         limits = WriteLimits.of(local, localVoter, others, leaderTerm, senderBytes);
     }
 

@@ -29,11 +29,13 @@ record WriteLimits(Optional<String> refusal, Optional<EntryLimit> entry, TableQu
      */
     record EntryLimit(int bytes, String limitingVoter, int format) {}
 
-    static WriteLimits of(LocalState local, Voter localVoter, List<MemberStatus> others, LeaderTerm leaderTerm, long senderBytes) {
+    static WriteLimits of(
+            LocalState local, Voter localVoter, List<MemberStatus> others, LeaderTerm leaderTerm, long senderBytes) {
         // A member that has not reported its heap size may have the smallest heap.
         TableQuota quota = others.stream()
                 .map(other -> leaderTerm.reportOf(other).flatMap(NodeReport::heap))
-                .map(heap -> heap.map(reported -> reported.tableQuota(senderBytes)).orElse(leaderTerm.inheritedQuota()))
+                .map(heap ->
+                        heap.map(reported -> reported.tableQuota(senderBytes)).orElse(leaderTerm.inheritedQuota()))
                 .reduce(TableQuota.UNLIMITED, TableQuota::min);
         if (!local.isLeader()) {
             return new WriteLimits(Optional.empty(), Optional.empty(), quota);
@@ -41,7 +43,10 @@ record WriteLimits(Optional<String> refusal, Optional<EntryLimit> entry, TableQu
         Stream<Voter> voters = Stream.concat(
                 local.members().isVoter(local.self()) ? Stream.of(localVoter) : Stream.empty(),
                 others.stream().filter(MemberStatus::isVoter).map(other -> toVoterStatus(other, leaderTerm)));
-        return new WriteLimits(DiskSpacePolicy.findRejectionReason(voters.toList()), computeEntryLimit(local, others, leaderTerm), quota);
+        return new WriteLimits(
+                DiskSpacePolicy.findRejectionReason(voters.toList()),
+                computeEntryLimit(local, others, leaderTerm),
+                quota);
     }
 
     private static Voter toVoterStatus(MemberStatus voter, LeaderTerm leaderTerm) {
@@ -54,7 +59,8 @@ record WriteLimits(Optional<String> refusal, Optional<EntryLimit> entry, TableQu
                 report.map(NodeReport::disk));
     }
 
-    private static Optional<EntryLimit> computeEntryLimit(LocalState local, List<MemberStatus> others, LeaderTerm leaderTerm) {
+    private static Optional<EntryLimit> computeEntryLimit(
+            LocalState local, List<MemberStatus> others, LeaderTerm leaderTerm) {
         if (others.stream().anyMatch(leaderTerm::isAwaitingReport)) {
             return Optional.empty();
         }

@@ -1,4 +1,7 @@
-/** The leader's decisions: which writes the members can store, and when another member should lead. Start at {@code LeaderControlLoop}. */
+/**
+ * The leader's decisions: which writes the members can store, and when another member should lead. Start at
+ * {@code LeaderControlLoop}.
+ */
 @NullMarked
 package dev.quorumgate.cluster.leader;
 

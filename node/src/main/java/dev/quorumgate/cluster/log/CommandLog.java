@@ -14,8 +14,8 @@ public interface CommandLog {
      *
      * @param queueTime how long the request has already been queued, which counts towards the timeout if the log is
      *     stalled
-     * @param isClientWaiting tests whether the client is still waiting; called before each attempt, and must not block. If it
-     *     returns false, the future fails with {@link CommandAbandonedException}, or with
+     * @param isClientWaiting tests whether the client is still waiting; called before each attempt, and must not block.
+     *     If it returns false, the future fails with {@link CommandAbandonedException}, or with
      *     {@link OutcomeUnknownException} if the command may already be in the log
      * @return the outcome. Fails with {@link NotAppendedException} if the command had no effect and can be retried,
      *     {@link StoreFullException} if it can be retried once space is free, {@link OutcomeUnknownException} if it may

@@ -87,7 +87,9 @@ public final class MultiEntryCommandRunner {
                     rejected.reason() + "; before that, it was applied to " + formatProgress(),
                     rejected.position());
             return CompletableFuture.completedFuture(
-                    partialOutcome instanceof Outcome.SeriesChanged changed ? new Outcome.PartiallyApplied(changed, refusal) : refusal);
+                    partialOutcome instanceof Outcome.SeriesChanged changed
+                            ? new Outcome.PartiallyApplied(changed, refusal)
+                            : refusal);
         } else {
             return CompletableFuture.completedFuture(outcome);
         }

@@ -39,7 +39,9 @@ public record ClusterConfiguration(long index, List<Member> voters, List<Member>
     }
 
     public Optional<Member> findByName(String name) {
-        return allMembers().stream().filter(member -> member.name().equals(name)).findFirst();
+        return allMembers().stream()
+                .filter(member -> member.name().equals(name))
+                .findFirst();
     }
 
     /** Returns the current voters and, during a membership change, the previous voters. */

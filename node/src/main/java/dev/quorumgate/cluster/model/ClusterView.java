@@ -44,14 +44,18 @@ public record ClusterView(
      * index, or shortly before the timeout. The future never fails, and any thread may complete it.
      */
     public static CompletableFuture<ClusterView> collect(ClusterAdmin admin, long appliedIndex, Duration timeout) {
-        return collect(admin.configuration(), (member, remaining) -> admin.fetchReport(member, appliedIndex, remaining), timeout);
+        return collect(
+                admin.configuration(),
+                (member, remaining) -> admin.fetchReport(member, appliedIndex, remaining),
+                timeout);
     }
 
     /**
      * Collects the status reports of the known members, and then of any members that a newer reported configuration
      * adds.
      */
-    static CompletableFuture<ClusterView> collect(ClusterConfiguration knownConfiguration, ReportFetcher fetcher, Duration timeout) {
+    static CompletableFuture<ClusterView> collect(
+            ClusterConfiguration knownConfiguration, ReportFetcher fetcher, Duration timeout) {
         long startNanos = System.nanoTime();
         return fetchReports(fetcher, knownConfiguration.allMembers(), timeout).thenCompose(firstResponses -> {
             ClusterConfiguration newest = findNewestConfiguration(knownConfiguration, firstResponses);
@@ -64,7 +68,8 @@ public record ClusterView(
         });
     }
 
-    private static CompletableFuture<List<Response>> fetchReports(ReportFetcher fetcher, List<Member> members, Duration timeout) {
+    private static CompletableFuture<List<Response>> fetchReports(
+            ReportFetcher fetcher, List<Member> members, Duration timeout) {
         List<CompletableFuture<Response>> responses = members.stream()
                 .map(member -> fetcher.fetch(member, timeout)
                         .handle((report, failure) -> new Response(
@@ -75,11 +80,12 @@ public record ClusterView(
                                         : String.valueOf(Futures.unwrap(failure).getMessage()))))
                 .toList();
         return CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
-                .thenApply(
-                        ignored -> responses.stream().map(CompletableFuture::join).toList());
+                .thenApply(ignored ->
+                        responses.stream().map(CompletableFuture::join).toList());
     }
 
-    private static ClusterConfiguration findNewestConfiguration(ClusterConfiguration knownConfiguration, List<Response> responses) {
+    private static ClusterConfiguration findNewestConfiguration(
+            ClusterConfiguration knownConfiguration, List<Response> responses) {
         return responses.stream()
                 .flatMap(response -> response.report.stream())
                 .map(NodeReport::configuration)
@@ -88,7 +94,8 @@ public record ClusterView(
                 .orElse(knownConfiguration);
     }
 
-    private static ClusterView fromResponses(ClusterConfiguration configuration, List<Response> firstResponses, List<Response> secondResponses) {
+    private static ClusterView fromResponses(
+            ClusterConfiguration configuration, List<Response> firstResponses, List<Response> secondResponses) {
         Map<NodeId, NodeReport> reports = new TreeMap<>();
         Map<NodeId, String> unreachable = new TreeMap<>();
         for (List<Response> responses : List.of(firstResponses, secondResponses)) {
@@ -114,7 +121,8 @@ public record ClusterView(
     }
 
     private boolean isReplicating(NodeId id) {
-        return reportOf(id).filter(report -> report.isRunning()
+        return reportOf(id)
+                .filter(report -> report.isRunning()
                         && !report.hasAlarm(Alarm.Kind.IMPAIRED)
                         && report.appliedIndex() + LAG_MAX >= commitIndex())
                 .isPresent();
@@ -122,7 +130,9 @@ public record ClusterView(
 
     private boolean isReplicatingWithFullDisk(NodeId id) {
         return isReplicating(id)
-                && reportOf(id).filter(report -> report.hasAlarm(Alarm.Kind.NOSPACE)).isPresent();
+                && reportOf(id)
+                        .filter(report -> report.hasAlarm(Alarm.Kind.NOSPACE))
+                        .isPresent();
     }
 
     /** Returns the healthy, undrained voters that can replace the leader, highest applied index first. */
@@ -168,8 +178,9 @@ public record ClusterView(
         return QuorumSafety.of(
                 configuration.voters(),
                 id -> isHealthy(id)
-                        && reportOf(id).filter(report ->
-                                        report.hasAlarm(Alarm.Kind.NO_LEADER) || report.hasAlarm(Alarm.Kind.TWO_LEADERS))
+                        && reportOf(id)
+                                .filter(report -> report.hasAlarm(Alarm.Kind.NO_LEADER)
+                                        || report.hasAlarm(Alarm.Kind.TWO_LEADERS))
                                 .isEmpty());
     }
 
@@ -225,7 +236,8 @@ public record ClusterView(
         if (!configuration.hasMember(localReport.self().id())) {
             rows.add(buildJoiningNodeRow(localReport.message()));
         }
-        leaderReport().map(NodeReport::joiningNodes)
+        leaderReport()
+                .map(NodeReport::joiningNodes)
                 .orElse(List.of())
                 .forEach(node -> rows.add(buildJoiningNodeRow(dev.quorumgate.proto.admin.NodeReport.newBuilder()
                         .setMember(node.toProto())

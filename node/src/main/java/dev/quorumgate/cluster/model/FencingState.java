@@ -10,8 +10,8 @@ import java.util.Set;
  * stepping aside.
  *
  * @param impairment the node's fault, or empty if the node is healthy
- * @param isFenced true if the node only replicates, and neither leads nor votes, because the other voters form a healthy
- *     quorum
+ * @param isFenced true if the node only replicates, and neither leads nor votes, because the other voters form a
+ *     healthy quorum
  * @param unreachable the members that this node cannot connect to
  * @param diskWait how long a write has waited for the disk so far
  * @param syncLatency the greater of the disk wait and the latency of recent writes
@@ -24,7 +24,9 @@ public record FencingState(
         Duration diskWait,
         Duration syncLatency,
         Duration quorumSyncLatency) {
-    /** Part of the error that a fenced node returns. Other members, of any version, recognize the error by this text. */
+    /**
+     * Part of the error that a fenced node returns. Other members, of any version, recognize the error by this text.
+     */
     public static final String OUT_OF_SERVICE = "has taken itself out of service";
 
     public static final FencingState HEALTHY =

@@ -68,7 +68,9 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     /** Returns the cluster membership known to the reporting node. */
     public ClusterConfiguration configuration() {
         return new ClusterConfiguration(
-                message.getConfigurationIndex(), toMembers(message.getVotersList()), toMembers(message.getNonVotersList()));
+                message.getConfigurationIndex(),
+                toMembers(message.getVotersList()),
+                toMembers(message.getNonVotersList()));
     }
 
     public Disk disk() {
@@ -179,7 +181,9 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
 
     /** Returns the node's recent refused pushes, which a report includes only on request. */
     public List<RefusedPush> refusedPushes() {
-        return message.getRefusedPushesList().stream().map(RefusedPush::fromProto).toList();
+        return message.getRefusedPushesList().stream()
+                .map(RefusedPush::fromProto)
+                .toList();
     }
 
     public NodeReport withRefusedPushes(List<RefusedPush> pushes) {

@@ -17,7 +17,8 @@ public final class UnsafeOperationException extends NodeException {
      * @param quorumChange the operation's effect on the quorum, or empty if the quorum is not the reason
      * @param alternative a suggested alternative, or an empty string
      */
-    public UnsafeOperationException(String message, Optional<QuorumChange> quorumChange, String alternative, boolean canBeForced) {
+    public UnsafeOperationException(
+            String message, Optional<QuorumChange> quorumChange, String alternative, boolean canBeForced) {
         super(message);
         this.quorumChange = quorumChange.orElse(null);
         this.alternative = alternative;

@@ -25,25 +25,28 @@ public final class ClusterDiscovery {
 
     public ClusterDiscovery(InitialMembers members, BootstrapHandshake handshake, PeerClient client) {
         this.others = members.membersExcept(handshake.identity().node());
-        this.sendHandshake = member -> client.sendHandshake(member.adminAddress(), handshake.buildRequest(), REQUEST_TIMEOUT);
+        this.sendHandshake =
+                member -> client.sendHandshake(member.adminAddress(), handshake.buildRequest(), REQUEST_TIMEOUT);
     }
 
     /**
      * Polls the other initial members, and returns whether a cluster was bootstrapped without this node's data
      * directory.
      *
-     * @param requireAcceptance true to keep waiting while a new member rejects the handshake, because it may be about to
-     *     join or to restore a backup
+     * @param requireAcceptance true to keep waiting while a new member rejects the handshake, because it may be about
+     *     to join or to restore a backup
      * @param progress receives a status message whenever the reason for waiting changes
      */
-    public boolean detectExistingCluster(boolean requireAcceptance, Consumer<String> progress) throws InterruptedException {
+    public boolean detectExistingCluster(boolean requireAcceptance, Consumer<String> progress)
+            throws InterruptedException {
         String lastStatus = "";
         while (true) {
             List<CompletableFuture<GreetReply>> responses =
                     others.stream().map(sendHandshake).toList();
             List<String> pendingMembers = new ArrayList<>();
             for (int i = 0; i < others.size(); i++) {
-                String memberLabel = others.get(i).name() + " at " + others.get(i).adminAddress();
+                String memberLabel =
+                        others.get(i).name() + " at " + others.get(i).adminAddress();
                 try {
                     GreetReply response = responses.get(i).get();
                     boolean isAccepted = response.getVerdict() == GreetReply.Verdict.WELCOME;

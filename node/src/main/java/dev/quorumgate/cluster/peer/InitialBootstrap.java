@@ -82,14 +82,16 @@ public final class InitialBootstrap {
      * @param isInitialMember tests whether the named member is still the node that bootstrapped the cluster
      * @param onError receives problems of another member, which detects the same problem at its startup and exits
      */
-    public void completeHandshakes(Predicate<String> isInitialMember, Consumer<String> onError) throws InterruptedException {
+    public void completeHandshakes(Predicate<String> isInitialMember, Consumer<String> onError)
+            throws InterruptedException {
         Set<String> responded = new TreeSet<>();
         String lastMessage = "";
-        while (!responded.containsAll(
-                remainingInitialMembers(isInitialMember).stream().map(Member::name).toList())) {
+        while (!responded.containsAll(remainingInitialMembers(isInitialMember).stream()
+                .map(Member::name)
+                .toList())) {
             try {
-                responded.addAll(
-                        sendHandshakes(remainingInitialMembers(isInitialMember), (member, reason) -> {}).keySet());
+                responded.addAll(sendHandshakes(remainingInitialMembers(isInitialMember), (member, reason) -> {})
+                        .keySet());
             } catch (IOException e) {
                 if (!lastMessage.equals(e.getMessage())) {
                     lastMessage = String.valueOf(e.getMessage());
@@ -114,7 +116,8 @@ public final class InitialBootstrap {
     private RejoinCheck newRejoinCheck() {
         return new RejoinCheck(
                 handshake.identity(),
-                member -> client.sendHandshake(member.adminAddress(), handshake.buildRequest(), RejoinCheck.FIRST_RESPONSE_TIMEOUT));
+                member -> client.sendHandshake(
+                        member.adminAddress(), handshake.buildRequest(), RejoinCheck.FIRST_RESPONSE_TIMEOUT));
     }
 
     private String determineClusterId(Map<String, GreetReply> responses) {
@@ -211,7 +214,9 @@ public final class InitialBootstrap {
     }
 
     private List<Member> remainingInitialMembers(Predicate<String> isInitialMember) {
-        return otherMembers().stream().filter(member -> isInitialMember.test(member.name())).toList();
+        return otherMembers().stream()
+                .filter(member -> isInitialMember.test(member.name()))
+                .toList();
     }
 
     /**

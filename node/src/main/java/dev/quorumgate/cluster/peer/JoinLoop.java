@@ -44,7 +44,12 @@ public final class JoinLoop {
      *
      * @param addresses the admin addresses of some members, as {@code host:port}
      */
-    public JoinLoop(List<String> addresses, Member self, VersionInfo versionInfo, NodeIdentity localIdentity, PeerClient client) {
+    public JoinLoop(
+            List<String> addresses,
+            Member self,
+            VersionInfo versionInfo,
+            NodeIdentity localIdentity,
+            PeerClient client) {
         this.addresses = List.copyOf(addresses);
         this.self = self;
         this.versionInfo = versionInfo;
@@ -127,11 +132,13 @@ public final class JoinLoop {
     private Optional<JoinReply> sendToAnyMember(boolean ready, Consumer<String> failures)
             throws IOException, InterruptedException {
         List<String> candidates = new ArrayList<>(addresses);
-        discoveredAddresses.stream().filter(address -> !addresses.contains(address)).forEach(candidates::add);
+        discoveredAddresses.stream()
+                .filter(address -> !addresses.contains(address))
+                .forEach(candidates::add);
         for (String address : candidates) {
             try {
-                JoinReply reply =
-                        client.join(address, buildRequest(ready), REQUEST_TIMEOUT).get();
+                JoinReply reply = client.join(address, buildRequest(ready), REQUEST_TIMEOUT)
+                        .get();
                 if (reply.hasRefused()) {
                     throw new IOException(
                             "this node cannot join the cluster at " + address + ": " + reply.getRefused());

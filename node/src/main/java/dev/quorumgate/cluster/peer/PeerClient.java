@@ -84,8 +84,8 @@ public final class PeerClient implements PeerLink {
                 request,
                 CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS),
                 reply);
-        CompletableFuture<ProposeResult> result =
-                reply.handle((response, failure) -> response == null ? toFailureResult(member, failure) : toProposeResult(response));
+        CompletableFuture<ProposeResult> result = reply.handle(
+                (response, failure) -> response == null ? toFailureResult(member, failure) : toProposeResult(response));
         Futures.whenDone(result, (response, failure) -> {
             // A canceled or failed batch must not be delivered later.
             if (reply.cancel(false) || reply.isCompletedExceptionally()) {
@@ -186,7 +186,8 @@ public final class PeerClient implements PeerLink {
                 response,
                 (report, failure) -> Stream.of(peer.adminAddress(), peer.raftAddress())
                         .map(DnsCache::of)
-                        .filter(host -> failure != null || host.cachedAddresses().isEmpty())
+                        .filter(host ->
+                                failure != null || host.cachedAddresses().isEmpty())
                         .forEach(DnsCache::refresh));
         return response;
     }
@@ -201,7 +202,8 @@ public final class PeerClient implements PeerLink {
      * Notifies a node whether its data matches the majority's, and returns the node's status report. The call outlives
      * the RPC that started the verification.
      */
-    public CompletableFuture<NodeReport> sendVerificationResult(Member node, boolean matchesMajority, long index, Duration timeout) {
+    public CompletableFuture<NodeReport> sendVerificationResult(
+            Member node, boolean matchesMajority, long index, Duration timeout) {
         ReportRequest.Builder request =
                 ReportRequest.newBuilder().setHoldsTheSame(matchesMajority).setComparedIndex(index);
         return fetchReportInRootContext(node, request, timeout);
@@ -212,7 +214,8 @@ public final class PeerClient implements PeerLink {
         return fetchReportInRootContext(node, ReportRequest.newBuilder().setWithRefusedPushes(true), timeout);
     }
 
-    private CompletableFuture<NodeReport> fetchReportInRootContext(Member node, ReportRequest.Builder request, Duration timeout) {
+    private CompletableFuture<NodeReport> fetchReportInRootContext(
+            Member node, ReportRequest.Builder request, Duration timeout) {
         Context callerContext = Context.ROOT.attach();
         try {
             return fetchReport(node, request, timeout);

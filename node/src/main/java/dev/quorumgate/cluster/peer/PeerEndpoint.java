@@ -181,7 +181,8 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
                 notifications.onPushAdmissionDecision(request.getPushesRefused(), request.getLeaderTerm());
             }
             if (!request.getLeaderless().isEmpty()) {
-                parseOrReject(() -> NodeId.of(request.getLeaderless()), observer).ifPresent(notifications::onLeaderlessMember);
+                parseOrReject(() -> NodeId.of(request.getLeaderless()), observer)
+                        .ifPresent(notifications::onLeaderlessMember);
             }
             if (!request.getExiting().isEmpty()) {
                 parseOrReject(() -> NodeId.of(request.getExiting()), observer)
@@ -191,7 +192,8 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
                 notifications.onVerificationResult(request.getHoldsTheSame(), request.getComparedIndex());
             }
             Futures.whenDone(
-                    reports.reportWhenApplied(request.getAppliedIndex(), request.getWithRefusedPushes(), remainingTimeout()),
+                    reports.reportWhenApplied(
+                            request.getAppliedIndex(), request.getWithRefusedPushes(), remainingTimeout()),
                     (report, failure) -> respond(observer, report == null ? null : report.message(), failure));
         }
     }
@@ -200,7 +202,8 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
     public void mark(MarkRequest request, StreamObserver<MarkReply> observer) {
         if (!rejectIfOtherCluster(request.getClusterId(), observer)) {
             Futures.whenDone(
-                    CompletableFuture.completedFuture(request).thenComposeAsync(ignored -> requests.appendBarrier(), proposeExecutor),
+                    CompletableFuture.completedFuture(request)
+                            .thenComposeAsync(ignored -> requests.appendBarrier(), proposeExecutor),
                     (index, failure) -> respond(
                             observer,
                             index == null

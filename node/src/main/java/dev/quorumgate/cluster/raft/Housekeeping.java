@@ -141,7 +141,8 @@ final class Housekeeping implements AutoCloseable {
         } else if (leaderlessSince == null) {
             leaderlessSince = SuspendAwareInstant.now();
         }
-        boolean changed = lastLoggedStatus.map(previous ->
+        boolean changed = lastLoggedStatus
+                .map(previous ->
                         previous.role() != status.role() || !previous.leader().equals(status.leader()))
                 .orElse(true);
         if (changed) {

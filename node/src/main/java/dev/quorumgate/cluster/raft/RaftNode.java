@@ -101,14 +101,17 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
         this.notStartedReason = notStartedReason;
         this.foreignMembership = new ForeignMembership(
                 settings.self(),
-                () -> settings.bootstrappedEmpty() && configuration().allMembers().size() <= 1,
+                () -> settings.bootstrappedEmpty()
+                        && configuration().allMembers().size() <= 1,
                 System::nanoTime);
         this.forwarder = new ProposalForwarder(link, notStartedReason, this::latestView, this::fencingState);
         this.batcher = new Batcher(
                 settings.commandBytesMax(),
                 settings.pushTimeout(),
                 SuspendAwareInstant::now,
-                () -> foreignMembership.rejectionReason().or(() -> fencingState().pushRejectionReason()),
+                () -> foreignMembership
+                        .rejectionReason()
+                        .or(() -> fencingState().pushRejectionReason()),
                 forwarder);
     }
 
@@ -131,7 +134,9 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
     /** Applies {@code call} if Raft has started. Otherwise, fails with the exception that {@code failure} creates. */
     private <T> CompletableFuture<T> callIfStarted(
             Function<RunningRaft, CompletableFuture<T>> call, Function<String, Exception> failure) {
-        return raftIfStarted().map(call).orElseGet(() -> CompletableFuture.failedFuture(failure.apply(notStartedReason.get())));
+        return raftIfStarted()
+                .map(call)
+                .orElseGet(() -> CompletableFuture.failedFuture(failure.apply(notStartedReason.get())));
     }
 
     /**
@@ -182,7 +187,8 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
     /** Returns this node's Raft state, or empty before Raft has started. */
     public Optional<RaftStatus> status() {
         return raftIfStarted()
-                .map(raft -> raft.division.status(raft.stateMachine.appliedIndex().get()));
+                .map(raft ->
+                        raft.division.status(raft.stateMachine.appliedIndex().get()));
     }
 
     /** Returns the Raft statistics for metrics, or empty before Raft has started. */
@@ -285,7 +291,8 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
     CompletableFuture<ProposeResult> proposeLocally(Proposal proposal) {
         return raftIfStarted()
                 .map(raft -> raft.appender.append(proposal))
-                .orElseGet(() -> CompletableFuture.completedFuture(new ProposeResult.NotAppended(notStartedReason.get())));
+                .orElseGet(
+                        () -> CompletableFuture.completedFuture(new ProposeResult.NotAppended(notStartedReason.get())));
     }
 
     @Override
@@ -309,7 +316,9 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
      * @throws IOException if no snapshot is available, or disk access fails; the message gives the reason
      */
     public PinnedSnapshot pinSnapshot(Duration maxWait, boolean allowStale) throws IOException, InterruptedException {
-        return raftIfStarted().orElseThrow(() -> new IOException(notStartedReason.get())).pinSnapshot(maxWait, allowStale);
+        return raftIfStarted()
+                .orElseThrow(() -> new IOException(notStartedReason.get()))
+                .pinSnapshot(maxWait, allowStale);
     }
 
     @Override
@@ -324,7 +333,9 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
                 .orElse(LogFormat.READ_BY_ALL);
     }
 
-    /** Records a raised cluster log format in the Raft log, as described in {@link LogFormatRecorder#recordIfNeeded}. */
+    /**
+     * Records a raised cluster log format in the Raft log, as described in {@link LogFormatRecorder#recordIfNeeded}.
+     */
     public void recordLogFormat() {
         raftIfStarted().ifPresent(raft -> raft.formatRecorder.recordIfNeeded());
     }
@@ -358,7 +369,9 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
 
     @Override
     public Optional<Iterator<GroupDigest>> groupDigests(long index) {
-        return barrierView().filter(view -> view.position().appliedIndex() == index).map(GroupDigests::new);
+        return barrierView()
+                .filter(view -> view.position().appliedIndex() == index)
+                .map(GroupDigests::new);
     }
 
     /** Returns whether this node applies the given log index before the timeout. Any thread may complete the future. */
@@ -374,7 +387,8 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
     }
 
     /**
-     * Takes a snapshot and deletes the log before it, even if a member still needs that log. Returns the last deleted index.
+     * Takes a snapshot and deletes the log before it, even if a member still needs that log. Returns the last deleted
+     * index.
      */
     public CompletableFuture<Long> compactLog(Duration maxWait) {
         return callIfStarted(raft -> raft.snapshots.compactLog(maxWait), NodeException::new);
@@ -455,7 +469,9 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
 
     @Override
     public void notifyRemoved(NodeId removed, long configurationIndex, String by) {
-        raftIfStarted().filter(raft -> removed.equals(raft.division.self())).ifPresent(raft -> raft.removal.onRemovalNotice(by));
+        raftIfStarted()
+                .filter(raft -> removed.equals(raft.division.self()))
+                .ifPresent(raft -> raft.removal.onRemovalNotice(by));
     }
 
     @Override

@@ -160,7 +160,8 @@ final class RatisStarter {
             starter.deleteLog();
             return starter.startServer(RatisProperties.forNonVoter(settings, starter.entryBytesMax));
         }
-        return starter.startServer(RatisProperties.of(settings, starter.entryBytesMax)); // the log tail makes it a voter
+        return starter.startServer(
+                RatisProperties.of(settings, starter.entryBytesMax)); // the log tail makes it a voter
     }
 
     private StartedServer startServer(RaftProperties properties) throws IOException {
@@ -178,7 +179,8 @@ final class RatisStarter {
                 .setGroup(RaftGroup.valueOf(groupId(), initialPeers()))
                 .setStateMachine(stateMachine)
                 .setProperties(BoundedAppenders.install(properties))
-                .setParameters(portFilter.buildServerParameters(() -> fencingState.get().isFenced(), voting))
+                .setParameters(portFilter.buildServerParameters(
+                        () -> fencingState.get().isFenced(), voting))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         RaftServerConfigKeys.Rpc.setRequestTimeout(server.getProperties(), requestTimeout);
@@ -208,9 +210,12 @@ final class RatisStarter {
             return List.of(RatisPeers.toListenerPeer(settings.self()));
         }
         ClusterConfiguration members = StoredConfiguration.read(settings.storage(), clusterId.toString())
-                .orElse(new ClusterConfiguration(-1, settings.initialMembers().get().members(), List.of()));
+                .orElse(new ClusterConfiguration(
+                        -1, settings.initialMembers().get().members(), List.of()));
         return members.allMembers().stream()
-                .map(member -> members.isVoter(member.id()) ? RatisPeers.toRaftPeer(member) : RatisPeers.toListenerPeer(member))
+                .map(member -> members.isVoter(member.id())
+                        ? RatisPeers.toRaftPeer(member)
+                        : RatisPeers.toListenerPeer(member))
                 .toList();
     }
 
@@ -232,7 +237,8 @@ final class RatisStarter {
     private boolean isAbsentFromConfiguration(RaftServer server) throws IOException {
         return server.getDivision(groupId())
                         .getRaftConf()
-                        .getPeer(RatisPeers.toPeerId(settings.self().id()), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                        .getPeer(
+                                RatisPeers.toPeerId(settings.self().id()), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
                 == null;
     }
 
@@ -243,9 +249,11 @@ final class RatisStarter {
     private void requireNoLogGap(RaftServer.Division division, GroupStateMachine stateMachine) throws IOException {
         long startIndex = division.getRaftLog().getStartIndex();
         if (startIndex > stateMachine.appliedIndex().get() + 1) {
-            throw new IOException("the log in '" + DataLayout.raftDirectory(settings.storage()) + "' starts at index " + startIndex
-                    + ", the newest snapshot ends at " + stateMachine.appliedIndex().get() + ". "
-                    + DataLayout.SNAPSHOT_REMEDY);
+            throw new IOException(
+                    "the log in '" + DataLayout.raftDirectory(settings.storage()) + "' starts at index " + startIndex
+                            + ", the newest snapshot ends at "
+                            + stateMachine.appliedIndex().get() + ". "
+                            + DataLayout.SNAPSHOT_REMEDY);
         }
     }
 
@@ -259,7 +267,8 @@ final class RatisStarter {
             rootCause = cause;
         }
         return new IOException(
-                "cannot replicate with the log in '" + DataLayout.raftDirectory(settings.storage()) + "': " + rootCause, failure);
+                "cannot replicate with the log in '" + DataLayout.raftDirectory(settings.storage()) + "': " + rootCause,
+                failure);
     }
 
     /** Deletes the log, and keeps the term and the vote. */
@@ -270,7 +279,8 @@ final class RatisStarter {
         StoredConfiguration.delete(group);
         WorkingCopy.deleteRecursively(DataLayout.snapshotsDirectory(group));
         try (Stream<Path> files = Files.list(DataLayout.logDirectory(group))) {
-            for (Path file : files.filter(each -> !each.endsWith(VoteFile.FILE_NAME)).toList()) {
+            for (Path file :
+                    files.filter(each -> !each.endsWith(VoteFile.FILE_NAME)).toList()) {
                 WorkingCopy.deleteRecursively(file);
             }
         }

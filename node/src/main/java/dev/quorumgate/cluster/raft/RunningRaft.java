@@ -102,8 +102,10 @@ final class RunningRaft implements Closeable {
         this.stateMachine = started.stateMachine();
         this.division = new RatisDivision(server, RaftGroupId.valueOf(clusterId));
         ClusterLogFormat format = stateMachine.clusterLogFormat();
-        AppendPreconditions preconditions = new AppendPreconditions(division, format, admission, settings.entryBytesMax());
-        this.appender = new EntryAppender(division, preconditions::checkBatch, stateMachine.resultCache(), format::supportsSharedEntries);
+        AppendPreconditions preconditions =
+                new AppendPreconditions(division, format, admission, settings.entryBytesMax());
+        this.appender = new EntryAppender(
+                division, preconditions::checkBatch, stateMachine.resultCache(), format::supportsSharedEntries);
         this.barrierAppender = new BarrierAppender(division);
         this.formatRecorder = new LogFormatRecorder(format, barrierAppender);
         this.readIndexRounds = new ReadIndexRounds(division, link, TERM_TIMEOUT);
@@ -118,8 +120,8 @@ final class RunningRaft implements Closeable {
         this.membership = new RatisMembership(server, division, link, barrierAppender);
         this.joiningNodes = new JoiningNodes(clusterId.toString(), division::members, System::nanoTime);
 
-        this.snapshots =
-                new SnapshotScheduler(division, stateMachine.snapshotWriter(), stateMachine.snapshotStorage(), settings);
+        this.snapshots = new SnapshotScheduler(
+                division, stateMachine.snapshotWriter(), stateMachine.snapshotStorage(), settings);
         this.outgoingSnapshot = new OutgoingSnapshotCheck(stateMachine.snapshotStorage(), stateMachine.snapshotPins());
         stateMachine.setEntryListener(snapshots::onEntryApplied);
         this.housekeeping =
@@ -136,8 +138,10 @@ final class RunningRaft implements Closeable {
                 monitor.check();
             }
         });
-        connectionThread.schedulePeriodically(ADDRESS_CHECK_MILLIS, new PeerAddressUpdater(server.getDivision(division.groupId()))::update);
-        connectionThread.schedule(QUICK_START_MILLIS, () -> RatisProperties.useRegularElectionTimeout(server.getProperties(), settings));
+        connectionThread.schedulePeriodically(
+                ADDRESS_CHECK_MILLIS, new PeerAddressUpdater(server.getDivision(division.groupId()))::update);
+        connectionThread.schedule(
+                QUICK_START_MILLIS, () -> RatisProperties.useRegularElectionTimeout(server.getProperties(), settings));
         removal.start(division);
     }
 
@@ -170,7 +174,8 @@ final class RunningRaft implements Closeable {
         long written = division.flushedIndex();
         long applied = stateMachine.appliedIndex().get();
         return new RaftProgress(
-                DataLayout.raftGroupDirectory(storage, division.groupId().getUuid().toString()),
+                DataLayout.raftGroupDirectory(
+                        storage, division.groupId().getUuid().toString()),
                 new RaftProgress.Stage(written, division.lastIndex() > written),
                 new RaftProgress.Stage(applied, division.commitIndex() > applied && !stateMachine.isLoadingSnapshot()),
                 stateMachine.snapshotWriter().stalledStoreDirectory());
@@ -209,7 +214,8 @@ final class RunningRaft implements Closeable {
             }
             logger.warn("cannot take a snapshot; using the newest existing one: {}", cause.getMessage());
         }
-        if (stateMachine.getLatestSnapshot() == null && stateMachine.appliedIndex().get() <= 0) {
+        if (stateMachine.getLatestSnapshot() == null
+                && stateMachine.appliedIndex().get() <= 0) {
             throw new IOException("nothing has been stored in this cluster yet; there is nothing to back up");
         }
         return stateMachine.snapshotPins().pinNewest();

@@ -8,8 +8,8 @@ import java.util.Optional;
  * The state machine failures found while replaying a data directory's Raft log.
  *
  * @param skipped the commands that a recovery would skip, in log order
- * @param remainingError the error that would stop the recovered cluster again, regardless of client requests, or empty if
- *     none was found
+ * @param remainingError the error that would stop the recovered cluster again, regardless of client requests, or empty
+ *     if none was found
  */
 public record ApplyFaults(List<SkippedCommand> skipped, Optional<String> remainingError) {
     static final ApplyFaults NONE = new ApplyFaults(List.of(), Optional.empty());

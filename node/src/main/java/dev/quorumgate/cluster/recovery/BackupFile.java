@@ -33,7 +33,9 @@ public final class BackupFile {
          */
         public long stateHash() {
             BackupManifest.Position position = manifest.position();
-            return new StateView.Position(position.index(), position.sequence(), position.timeNanos(), position.stateHash()).comparableHash();
+            return new StateView.Position(
+                            position.index(), position.sequence(), position.timeNanos(), position.stateHash())
+                    .comparableHash();
         }
     }
 
@@ -69,7 +71,8 @@ public final class BackupFile {
         try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
             Cursor cursor = new Cursor(reader);
             BackupManifest manifest = reader.manifest();
-            GroupStore.LoadedState content = StoreLoader.load("the store in '" + file + "'", manifest.clusterId(), cursor);
+            GroupStore.LoadedState content =
+                    StoreLoader.load("the store in '" + file + "'", manifest.clusterId(), cursor);
             requireMatchesManifest(manifest, content);
             return new VerifiedBackup(
                     file,
@@ -101,12 +104,12 @@ public final class BackupFile {
     }
 
     /** Throws if the loaded store does not match the backup's manifest. */
-    static void requireMatchesManifest(BackupManifest manifest, GroupStore.LoadedState content) throws CorruptStoreException {
+    static void requireMatchesManifest(BackupManifest manifest, GroupStore.LoadedState content)
+            throws CorruptStoreException {
         StateView view = content.view();
         requireEqual("term", manifest.position().term(), content.appliedTerm());
         requireEqual("index", manifest.position().index(), view.position().appliedIndex());
-        requireEqual(
-                "sequence", manifest.position().sequence(), view.position().sequence());
+        requireEqual("sequence", manifest.position().sequence(), view.position().sequence());
         requireEqual(
                 "state hash", manifest.position().stateHash(), view.position().stateHash());
         requireEqual("number of groups", manifest.groups(), view.byKey().size());

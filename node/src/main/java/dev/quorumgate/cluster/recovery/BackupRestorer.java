@@ -69,7 +69,14 @@ public final class BackupRestorer {
     public static BackupRestorer forStandaloneNode(Path file, Path storagePath, Member self) throws IOException {
         BackupFile.VerifiedBackup backup = BackupFile.loadAndVerify(file);
         return new BackupRestorer(
-                backup, true, storagePath, self.name(), new InitialMembers(List.of(self)), true, true, UUID.randomUUID());
+                backup,
+                true,
+                storagePath,
+                self.name(),
+                new InitialMembers(List.of(self)),
+                true,
+                true,
+                UUID.randomUUID());
     }
 
     /**
@@ -96,7 +103,14 @@ public final class BackupRestorer {
      */
     public BackupRestorer asSoleSurvivor() {
         return new BackupRestorer(
-                backup, keepsRules, storagePath, nodeName, members, isStandalone, members.members().size() == 1, clusterId);
+                backup,
+                keepsRules,
+                storagePath,
+                nodeName,
+                members,
+                isStandalone,
+                members.members().size() == 1,
+                clusterId);
     }
 
     /**
@@ -105,7 +119,8 @@ public final class BackupRestorer {
      */
     public BackupRestorer withoutRules() {
         UUID otherId = UUID.nameUUIDFromBytes((clusterId + " without rules").getBytes(StandardCharsets.UTF_8));
-        return new BackupRestorer(backup, false, storagePath, nodeName, members, isStandalone, startsImmediately, otherId);
+        return new BackupRestorer(
+                backup, false, storagePath, nodeName, members, isStandalone, startsImmediately, otherId);
     }
 
     /** Returns the rules that the new cluster will start with. */
@@ -134,7 +149,8 @@ public final class BackupRestorer {
      * @param baseCommand the command line that supplies all flags other than membership, node ID and storage path
      */
     public ServeCommandLine buildServeCommand(ServeCommandLine baseCommand) {
-        ServeCommandLine command = baseCommand.withoutFlags(MEMBERSHIP_FLAGS)
+        ServeCommandLine command = baseCommand
+                .withoutFlags(MEMBERSHIP_FLAGS)
                 .withFlag("storage.path", storagePath.toString())
                 .withFlag("cluster.node-id", nodeName);
         return isStandalone ? command : command.withFlag("cluster.initial-members", members.toCanonicalString());
@@ -180,7 +196,8 @@ public final class BackupRestorer {
         DirectoryOwner owner = DirectoryOwner.of(storagePath);
         createDataDirectory(storagePath);
         owner.chownRecursively(storagePath);
-        owner.chownRecursively(DataLayout.raftGroupDirectory(storagePath, clusterId.toString())); // may be behind a symlink to another disk
+        owner.chownRecursively(DataLayout.raftGroupDirectory(
+                storagePath, clusterId.toString())); // may be behind a symlink to another disk
     }
 
     /**
@@ -194,8 +211,8 @@ public final class BackupRestorer {
     }
 
     /**
-     * Creates the data directory at {@code target}, which is either {@link #storagePath} or a path that will be renamed to
-     * it.
+     * Creates the data directory at {@code target}, which is either {@link #storagePath} or a path that will be renamed
+     * to it.
      */
     void createDataDirectory(Path target) throws IOException {
         requireEmptyTarget(target);
@@ -236,7 +253,10 @@ public final class BackupRestorer {
 
     private DataDirectory.Identity newIdentity() {
         DataDirectory.Identity restored = DataDirectory.Identity.forRestore(
-                nodeName, clusterId.toString(), UUID.randomUUID().toString(), isStandalone ? "" : members.toCanonicalString());
+                nodeName,
+                clusterId.toString(),
+                UUID.randomUUID().toString(),
+                isStandalone ? "" : members.toCanonicalString());
         return startsImmediately ? restored.asActiveMember() : restored;
     }
 

@@ -51,7 +51,8 @@ public final class BackupRewind {
     public void writeTo(OutputStream out) throws IOException {
         StateView.Position position;
         try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
-            position = StoreLoader.recomputeStateHash("the store in '" + file + "'", manifest.clusterId(), rewindRecords(reader, 0));
+            position = StoreLoader.recomputeStateHash(
+                    "the store in '" + file + "'", manifest.clusterId(), rewindRecords(reader, 0));
         }
         try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
             BackupWriter writer =

@@ -41,7 +41,8 @@ final class DirectoryOwner {
                     Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
             PosixFileAttributes current = view.readAttributes();
             try {
-                if (!current.owner().equals(ownership.owner()) || !current.group().equals(ownership.group())) {
+                if (!current.owner().equals(ownership.owner())
+                        || !current.group().equals(ownership.group())) {
                     view.setGroup(ownership.group());
                     view.setOwner(ownership.owner());
                 }

@@ -51,9 +51,7 @@ public record DirectorySummary(
 
         static Contents of(StateView view) {
             return new Contents(
-                    view.byKey().size(),
-                    view.seriesCount(),
-                    view.position().comparableHash());
+                    view.byKey().size(), view.seriesCount(), view.position().comparableHash());
         }
     }
 
@@ -68,7 +66,8 @@ public record DirectorySummary(
         List<String> problems = new ArrayList<>(describeMissingState(identity, term, replay.lastEntry()));
         long provenIndex = raft.knownAppliedIndex(identity.id());
         if (replay.lastEntry().index() < provenIndex && replay.problems().isEmpty()) {
-            problems.add(OfflineRaftStorage.missingTailMessage(replay.lastEntry().index(), provenIndex));
+            problems.add(
+                    OfflineRaftStorage.missingTailMessage(replay.lastEntry().index(), provenIndex));
         }
         problems.addAll(replay.problems());
         return new DirectorySummary(
@@ -84,7 +83,8 @@ public record DirectorySummary(
     }
 
     /** Returns the reasons why the directory may lack some of its node's votes or data. */
-    private static List<String> describeMissingState(DataDirectory.Identity identity, OptionalLong term, LogPosition lastEntry) {
+    private static List<String> describeMissingState(
+            DataDirectory.Identity identity, OptionalLong term, LogPosition lastEntry) {
         List<String> reasons = new ArrayList<>();
         if (!identity.hasParticipated()) {
             reasons.add(

@@ -71,7 +71,8 @@ final class DirectorySwap {
             return Optional.empty();
         }
         try (Stream<Path> siblings = Files.list(parent)) {
-            return siblings.filter(each -> each.getFileName().toString().startsWith(directory.getFileName() + ARCHIVE_INFIX))
+            return siblings.filter(
+                            each -> each.getFileName().toString().startsWith(directory.getFileName() + ARCHIVE_INFIX))
                     .max(Comparator.naturalOrder());
         }
     }
@@ -116,12 +117,18 @@ final class DirectorySwap {
         Files.createDirectory(archivePath());
         boolean isEmptied = false;
         try {
-            Files.copy(DataLayout.identityFile(directory), DataLayout.identityFile(archivePath()), StandardCopyOption.COPY_ATTRIBUTES);
+            Files.copy(
+                    DataLayout.identityFile(directory),
+                    DataLayout.identityFile(archivePath()),
+                    StandardCopyOption.COPY_ATTRIBUTES);
             moveContent(directory, archivePath());
             isEmptied = true;
             DurableFile.sync(archivePath());
             moveContent(stagingPath(), directory);
-            Files.move(DataLayout.identityFile(stagingPath()), DataLayout.identityFile(directory), StandardCopyOption.ATOMIC_MOVE);
+            Files.move(
+                    DataLayout.identityFile(stagingPath()),
+                    DataLayout.identityFile(directory),
+                    StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             if (isEmptied) {
                 moveContent(directory, stagingPath());

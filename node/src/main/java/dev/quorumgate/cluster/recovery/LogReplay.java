@@ -115,8 +115,7 @@ final class LogReplay implements OfflineLog.EntryVisitor {
      */
     private static void requireSnapshotIndex(SnapshotDirectory snapshot, StateView state) throws CorruptStoreException {
         if (state.position().appliedIndex() != snapshot.position().index()) {
-            throw new CorruptStoreException(
-                    "it holds index " + state.position().appliedIndex());
+            throw new CorruptStoreException("it holds index " + state.position().appliedIndex());
         }
     }
 
@@ -151,7 +150,8 @@ final class LogReplay implements OfflineLog.EntryVisitor {
 
     @Override
     public void onBatch(LogPosition position, PartiallyDecodedEntry entry) throws IOException {
-        entry.undecodableCommands().forEach(each -> executor.recordSkipped(SkippedCommand.of(entry.batch(), each.kind(), each.fault())));
+        entry.undecodableCommands()
+                .forEach(each -> executor.recordSkipped(SkippedCommand.of(entry.batch(), each.kind(), each.fault())));
         pending.add(entry.batch());
         if (pending.size() == pendingMax) {
             applyPendingEntries();

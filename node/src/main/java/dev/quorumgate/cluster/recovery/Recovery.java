@@ -77,7 +77,9 @@ public final class Recovery {
             throw new RefusedForSafetyException("'" + directory() + "' has no data for a new cluster: "
                     + String.join("; ", plan.bestDirectory().problems()));
         }
-        if (plan.bestDirectory().faults().isEmpty()) { // a fault can recur if a client retries its request after a recovery
+        if (plan.bestDirectory()
+                .faults()
+                .isEmpty()) { // a fault can recur if a client retries its request after a recovery
             swap.requireNoEarlierRecovery();
         }
     }
@@ -113,8 +115,9 @@ public final class Recovery {
         Path checkpoint = directory().resolve("recovering");
         Path partialFile = swap.pathWithSuffix(".recovered.qgb.part");
         WorkingCopy.deleteRecursively(checkpoint);
-        LogReplay replay =
-                plan.bestDirectory().faults().isEmpty() ? LogReplay.of(raft, clusterId) : LogReplay.replayWithReloadCheck(raft, clusterId);
+        LogReplay replay = plan.bestDirectory().faults().isEmpty()
+                ? LogReplay.of(raft, clusterId)
+                : LogReplay.replayWithReloadCheck(raft, clusterId);
         try (FileOutputStream out = new FileOutputStream(partialFile.toFile())) {
             requireMatchesPlan(replay);
             replay.writeCheckpoint(checkpoint);

@@ -16,8 +16,8 @@ import java.util.stream.Collectors;
  * lost.
  *
  * @param summaries the summaries of all directories, in the order given
- * @param bestDirectory the directory with the most up-to-date log; ties are broken by the fewest skipped commands, then by node
- *     name
+ * @param bestDirectory the directory with the most up-to-date log; ties are broken by the fewest skipped commands, then
+ *     by node name
  * @param configuration the membership in the best directory or, if that directory is corrupt, the latest membership in
  *     any directory
  * @param intactVoters the voters whose directories are present and intact; during a membership change, both old and new
@@ -105,7 +105,8 @@ public record RecoveryPlan(
      */
     Set<NodeId> startableVoters() {
         return summaries.stream()
-                .filter(summary -> summary.faults().isEmpty() && bestDirectory.faults().isEmpty())
+                .filter(summary ->
+                        summary.faults().isEmpty() && bestDirectory.faults().isEmpty())
                 .map(summary -> summary.identity().id())
                 .filter(intactVoterIds()::contains)
                 .collect(Collectors.toSet());
@@ -139,7 +140,7 @@ public record RecoveryPlan(
         String missingNames = missingVoters.stream().map(Member::name).collect(Collectors.joining(", "));
         return hasAllAcknowledgedEntries()
                 ? "nothing that was acknowledged: every majority of the voters includes one of these directories"
-                : "any entries that only " + missingNames + " had after entry " + lastEntry().index()
-                        + "; it is unknown how much, if anything";
+                : "any entries that only " + missingNames + " had after entry "
+                        + lastEntry().index() + "; it is unknown how much, if anything";
     }
 }

@@ -54,7 +54,9 @@ public record RunningVoters(List<Response> responses, String leader) {
 
     /** Returns the reason not to recover and what to do instead, or empty if a new cluster is needed. */
     public Optional<String> findReasonNotToRecover(RecoveryPlan plan) {
-        if (!plan.bestDirectory().faults().isEmpty() && leader.isEmpty() && !describeReachableVoters().isEmpty()) {
+        if (!plan.bestDirectory().faults().isEmpty()
+                && leader.isEmpty()
+                && !describeReachableVoters().isEmpty()) {
             return Optional.of("not all nodes are stopped: " + describeReachableVoters()
                     + ". Stop them, and keep their service manager from starting them again");
         }

@@ -112,7 +112,10 @@ final class SkippingExecutor {
                 List<Command> commands = new ArrayList<>(repaired.commands());
                 Command failed = commands.set(count - 1, PartiallyDecodedEntry.NO_OP);
                 skipped.add(SkippedCommand.of(
-                        entry, failed, findApplyFailure(view, keepFirstCommands(repaired, count)).orElse(e.fault())));
+                        entry,
+                        failed,
+                        findApplyFailure(view, keepFirstCommands(repaired, count))
+                                .orElse(e.fault())));
                 unusedNumbers += countExtraSequenceNumbers(failed);
                 repaired = withTimeAndCommands(repaired, repaired.proposedAtNanos(), commands);
             }

@@ -75,7 +75,8 @@ public final class MemberReports {
     /** Returns the exit reason or impairment that a member last reported, which may explain why it is unreachable. */
     public synchronized Optional<String> lastProblem(NodeId member) {
         Row row = getOrCreateRow(member);
-        return row.exitReason.or(() -> row.lastResponse.flatMap(lastResponse -> lastResponse.report().impairmentReason()));
+        return row.exitReason.or(() ->
+                row.lastResponse.flatMap(lastResponse -> lastResponse.report().impairmentReason()));
     }
 
     /** Returns the current status of every member except this node. */
@@ -106,7 +107,8 @@ public final class MemberReports {
                 row.stableSinceNanos,
                 row.isResponding,
                 row.lastSeenNanos.map(since -> Duration.ofNanos(now - since)),
-                row.leaderlessPollNanos.stream().anyMatch(polledAt -> now - polledAt <= MemberStatus.RECENT_AGE_MAX.toNanos()));
+                row.leaderlessPollNanos.stream()
+                        .anyMatch(polledAt -> now - polledAt <= MemberStatus.RECENT_AGE_MAX.toNanos()));
     }
 
     private Row getOrCreateRow(NodeId member) {

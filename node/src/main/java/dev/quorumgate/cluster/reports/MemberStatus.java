@@ -14,8 +14,8 @@ import java.util.OptionalLong;
  * @param failedRequestNanos the time at which the last failed request was sent
  * @param stableSinceNanos the time at which a request last failed or, if none has, at which tracking started
  * @param isResponding true if the latest request succeeded, which shows that the link works
- * @param timeSinceLastSeen the time since the member last reported that Raft was running or, if it never has, since the first
- *     request completed; empty until then
+ * @param timeSinceLastSeen the time since the member last reported that Raft was running or, if it never has, since the
+ *     first request completed; empty until then
  * @param isLeaderless true if the member has recently polled this node without knowing a leader
  */
 public record MemberStatus(
@@ -41,7 +41,8 @@ public record MemberStatus(
     }
 
     public Optional<NodeReport> reportNoOlderThan(Duration age) {
-        return lastResponse.filter(response -> nowNanos - response.receivedNanos <= age.toNanos())
+        return lastResponse
+                .filter(response -> nowNanos - response.receivedNanos <= age.toNanos())
                 .map(Response::report);
     }
 
@@ -51,7 +52,9 @@ public record MemberStatus(
 
     /** Returns the member's last report, or empty if it was requested before the given time. */
     public Optional<NodeReport> reportRequestedSince(long nanos) {
-        return lastResponse.filter(response -> response.requestedNanos - nanos >= 0).map(Response::report);
+        return lastResponse
+                .filter(response -> response.requestedNanos - nanos >= 0)
+                .map(Response::report);
     }
 
     public boolean hasFailedSince(long nanos) {

@@ -23,7 +23,8 @@ public final class ReportPoller {
          * Handles the current member statuses, before each poll and after each result. Returns whether this node is the
          * leader and is rejecting pushes.
          */
-        boolean onStatusUpdate(LocalState local, List<MemberStatus> others, Optional<MemberStatus.Response> newResponse);
+        boolean onStatusUpdate(
+                LocalState local, List<MemberStatus> others, Optional<MemberStatus.Response> newResponse);
     }
 
     private final ClusterPeers peers;
@@ -68,7 +69,8 @@ public final class ReportPoller {
                     .map(each -> new MemberStatus.Response(each, requestedAt, requestedNanos, reports.nowNanos()));
             // Record on the callback thread, because the poller's thread may be blocked in Ratis.
             response.ifPresentOrElse(
-                    each -> reports.recordResponse(member.id(), each), () -> reports.recordFailedRequest(member.id(), requestedNanos));
+                    each -> reports.recordResponse(member.id(), each),
+                    () -> reports.recordFailedRequest(member.id(), requestedNanos));
             thread.execute(() -> notifyAndPollIfDue(false, response));
         });
     }

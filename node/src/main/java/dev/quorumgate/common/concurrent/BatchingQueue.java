@@ -19,7 +19,8 @@ public final class BatchingQueue<T> {
     /**
      * Creates an empty queue.
      *
-     * @param wakeConsumer wakes the consumer; called for the very first item, and then once per {@link #wakeAtSize}. Must not block
+     * @param wakeConsumer wakes the consumer; called for the very first item, and then once per {@link #wakeAtSize}.
+     *     Must not block
      */
     public BatchingQueue(Runnable wakeConsumer) {
         this.wakeConsumer = wakeConsumer;

@@ -36,8 +36,10 @@ public final class DefaultDeadlineInterceptor implements ServerInterceptor {
         if (context.getDeadline() != null) {
             return next.startCall(call, headers);
         }
-        Duration timeout = timeoutsByMethod.getOrDefault(call.getMethodDescriptor().getFullMethodName(), DEFAULT_TIMEOUT);
-        Context.CancellableContext withDeadline = context.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS, scheduler);
+        Duration timeout =
+                timeoutsByMethod.getOrDefault(call.getMethodDescriptor().getFullMethodName(), DEFAULT_TIMEOUT);
+        Context.CancellableContext withDeadline =
+                context.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS, scheduler);
         return Contexts.interceptCall(withDeadline, call, headers, next);
     }
 }

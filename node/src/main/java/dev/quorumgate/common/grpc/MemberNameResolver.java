@@ -62,8 +62,9 @@ final class MemberNameResolver extends NameResolverProvider {
 
             @Override
             public void start(Listener2 listener) {
-                unsubscribe = cache.subscribe(
-                        () -> arguments.getSynchronizationContext().execute(() -> listener.onResult2(resolveFromCache(address))));
+                unsubscribe = cache.subscribe(() -> arguments
+                        .getSynchronizationContext()
+                        .execute(() -> listener.onResult2(resolveFromCache(address))));
             }
 
             @Override
@@ -86,7 +87,8 @@ final class MemberNameResolver extends NameResolverProvider {
                 .withDescription("cannot resolve " + address)
                 .withCause(DnsCache.of(address).lookupFailure().orElse(null));
         return NameResolver.ResolutionResult.newBuilder()
-                .setAddressesOrError(addresses.isEmpty() ? StatusOr.fromStatus(unresolved) : StatusOr.fromValue(addresses))
+                .setAddressesOrError(
+                        addresses.isEmpty() ? StatusOr.fromStatus(unresolved) : StatusOr.fromValue(addresses))
                 .build();
     }
 }

@@ -29,7 +29,8 @@ public final class PortCheck {
     public static CompletableFuture<Optional<ConnectFailure>> diagnose(String address, Duration timeout) {
         return CompletableFuture.supplyAsync(() -> tryConnect(address, timeout), task -> runOnNewThread(address, task))
                 .completeOnTimeout(
-                        Optional.of(new ConnectFailure("the DNS lookup took longer than " + timeout.toMillis() + " ms", true)),
+                        Optional.of(new ConnectFailure(
+                                "the DNS lookup took longer than " + timeout.toMillis() + " ms", true)),
                         2 * timeout.toMillis(),
                         TimeUnit.MILLISECONDS);
     }

@@ -52,7 +52,8 @@ public final class RpcChannels implements Closeable {
     }
 
     /**
-     * Returns a channel like {@link #channelTo}, but on a separate connection for writes, which {@link #abortWriteChannel} can close.
+     * Returns a channel like {@link #channelTo}, but on a separate connection for writes, which
+     * {@link #abortWriteChannel} can close.
      */
     public Channel writeChannelTo(String address) {
         return resetBackoffAndGet(writeChannels.computeIfAbsent(address, this::createChannel));
@@ -83,7 +84,8 @@ public final class RpcChannels implements Closeable {
         ManagedChannel channel = newChannelBuilder(MemberNameResolver.toTargetUri(address), tls)
                 .withOption(ChannelOption.SO_LINGER, 0)
                 .build();
-        return new CachedChannel(channel, ClientInterceptors.intercept(channel, new TlsFailureLogger(address, failureLogger)));
+        return new CachedChannel(
+                channel, ClientInterceptors.intercept(channel, new TlsFailureLogger(address, failureLogger)));
     }
 
     /**

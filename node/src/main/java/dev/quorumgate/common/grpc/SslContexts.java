@@ -25,7 +25,8 @@ final class SslContexts {
      * connection.
      */
     static SslContext forServer(RpcTls tls) {
-        return build(configureForGrpc(SslContextBuilder.forServer(tls.operators().keyManager()))
+        return build(configureForGrpc(
+                        SslContextBuilder.forServer(tls.operators().keyManager()))
                 .ciphers(CipherOrder.sortFastestFirst(Http2SecurityUtil.CIPHERS), SupportedCipherSuiteFilter.INSTANCE)
                 .trustManager(tls.combinedTrustManager())
                 .clientAuth(ClientAuth.OPTIONAL));
@@ -37,8 +38,9 @@ final class SslContexts {
     }
 
     static SslContext forClient(MutualTls tls) {
-        return build(
-                configureForGrpc(SslContextBuilder.forClient()).keyManager(tls.keyManager()).trustManager(tls.trustManager()));
+        return build(configureForGrpc(SslContextBuilder.forClient())
+                .keyManager(tls.keyManager())
+                .trustManager(tls.trustManager()));
     }
 
     private static SslContextBuilder configureForGrpc(SslContextBuilder builder) {

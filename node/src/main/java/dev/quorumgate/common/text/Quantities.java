@@ -54,8 +54,8 @@ public final class Quantities {
         }
         BigDecimal nanos = BigDecimal.ZERO;
         for (Matcher part = DURATION_PARTS.matcher(text); part.find(); ) {
-            nanos = nanos.add(
-                    new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(NANOS_PER_UNIT.getOrDefault(part.group(2), 0L))));
+            nanos = nanos.add(new BigDecimal(part.group(1))
+                    .multiply(BigDecimal.valueOf(NANOS_PER_UNIT.getOrDefault(part.group(2), 0L))));
         }
         return nanos.compareTo(BigDecimal.valueOf(Long.MAX_VALUE)) > 0
                 ? Optional.empty()

@@ -48,7 +48,9 @@ public final class UnicodeText {
     /** Returns the length of the UTF-8 byte order mark at the given offset, or 0 if there is none. */
     public static int bomLength(byte[] bytes, int offset, int end) {
         int length = UTF_8_BOM.length;
-        return end - offset >= length && Arrays.equals(bytes, offset, offset + length, UTF_8_BOM, 0, length) ? length : 0;
+        return end - offset >= length && Arrays.equals(bytes, offset, offset + length, UTF_8_BOM, 0, length)
+                ? length
+                : 0;
     }
 
     /**
@@ -90,7 +92,8 @@ public final class UnicodeText {
         return length;
     }
 
-    private static UnicodeText transcodeToUtf8(byte[] bytes, int length, Charset charset) throws CharacterCodingException {
+    private static UnicodeText transcodeToUtf8(byte[] bytes, int length, Charset charset)
+            throws CharacterCodingException {
         int bomBytes = (bytes[0] & 0xFF) >= 0xFE ? 2 : 0;
         byte[] utf8 = charset.newDecoder()
                 .decode(ByteBuffer.wrap(bytes, bomBytes, length - bomBytes))

@@ -35,7 +35,9 @@ public final class ValidationErrors<P extends Comparable<? super P>> {
 
     /** Returns one line per error: first the errors without a location, then the rest in location order. */
     public List<String> errors() {
-        return Stream.concat(generalErrors.stream(), errorsByLocation.values().stream().flatMap(List::stream))
+        return Stream.concat(
+                        generalErrors.stream(),
+                        errorsByLocation.values().stream().flatMap(List::stream))
                 .toList();
     }
 

@@ -33,7 +33,8 @@ public record CertificateChain(List<X509Certificate> certificates) {
         // Loading the system's CAs takes time, and a lone certificate does not need them.
         List<X509Certificate> trusted =
                 caCerts.isEmpty() && chain.size() > 1 ? CaCertificates.SYSTEM_CAS.get() : caCerts;
-        return buildPathTo(trusted.stream().map(X509Certificate::getSubjectX500Principal).toList(), chain);
+        return buildPathTo(
+                trusted.stream().map(X509Certificate::getSubjectX500Principal).toList(), chain);
     }
 
     /**
@@ -100,6 +101,8 @@ public record CertificateChain(List<X509Certificate> certificates) {
         if (time.isAfter(expiry())) {
             return Optional.of(CertificateErrors.expiredMessage(firstToExpire()));
         }
-        return time.isBefore(validFrom()) ? Optional.of(CertificateErrors.notYetValidMessage(lastToBecomeValid())) : Optional.empty();
+        return time.isBefore(validFrom())
+                ? Optional.of(CertificateErrors.notYetValidMessage(lastToBecomeValid()))
+                : Optional.empty();
     }
 }

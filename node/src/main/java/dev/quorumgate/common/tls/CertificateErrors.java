@@ -29,12 +29,13 @@ final class CertificateErrors {
         Instant now = Instant.now();
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateExpiredException) {
-                return expiredMessage(
-                        firstMatchOrLeaf(chain, each -> truncateToSeconds(each.getNotAfter()).isBefore(now)));
+                return expiredMessage(firstMatchOrLeaf(
+                        chain, each -> truncateToSeconds(each.getNotAfter()).isBefore(now)));
             }
             if (cause instanceof CertificateNotYetValidException) {
                 return notYetValidMessage(firstMatchOrLeaf(
-                                chain, each -> truncateToSeconds(each.getNotBefore()).isAfter(now)))
+                                chain,
+                                each -> truncateToSeconds(each.getNotBefore()).isAfter(now)))
                         + "; wait until then, or check the clocks";
             }
             if (cause instanceof CertPathBuilderException) {
@@ -45,7 +46,8 @@ final class CertificateErrors {
         }
         String message = String.valueOf(failure.getMessage());
         if (!host.isEmpty() && (message.contains("subject alternative") || message.contains("No name matching"))) {
-            return "the certificate of " + name + " is not valid for " + host + ": it has the names " + describeAlternativeNames(chain[0]);
+            return "the certificate of " + name + " is not valid for " + host + ": it has the names "
+                    + describeAlternativeNames(chain[0]);
         }
         if (message.contains("xtended key usage")) {
             return "the certificate of " + name
@@ -56,11 +58,13 @@ final class CertificateErrors {
     }
 
     static String expiredMessage(X509Certificate certificate) {
-        return "the certificate of " + subjectName(certificate) + " expired on " + truncateToSeconds(certificate.getNotAfter());
+        return "the certificate of " + subjectName(certificate) + " expired on "
+                + truncateToSeconds(certificate.getNotAfter());
     }
 
     static String notYetValidMessage(X509Certificate certificate) {
-        return "the certificate of " + subjectName(certificate) + " is not valid before " + truncateToSeconds(certificate.getNotBefore());
+        return "the certificate of " + subjectName(certificate) + " is not valid before "
+                + truncateToSeconds(certificate.getNotBefore());
     }
 
     static String subjectName(X509Certificate certificate) {

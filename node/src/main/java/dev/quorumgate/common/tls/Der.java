@@ -48,7 +48,10 @@ final class Der {
     private static byte[] wrapInPkcs8(byte[] algorithm, byte[] legacyKey) {
         return encodeElement(
                 SEQUENCE,
-                concat(encodeElement(INTEGER, new byte[] {0}), encodeElement(SEQUENCE, algorithm), encodeElement(OCTET_STRING, legacyKey)));
+                concat(
+                        encodeElement(INTEGER, new byte[] {0}),
+                        encodeElement(SEQUENCE, algorithm),
+                        encodeElement(OCTET_STRING, legacyKey)));
     }
 
     /** Reads the next DER element, which must have the given tag, and returns its content. */

@@ -24,7 +24,8 @@ public record MutualTls(X509ExtendedKeyManager keyManager, PeerTrustManager trus
         X509ExtendedKeyManager keyManager = new AdvancedTlsX509KeyManager();
         if (certificate.isPresent()) {
             KeyPairFiles files = certificate.get();
-            keyManager = PemFiles.readCredentials(files.certificate(), files.key()).newKeyManager();
+            keyManager =
+                    PemFiles.readCredentials(files.certificate(), files.key()).newKeyManager();
         }
         PeerTrustManager.CaFile file = PeerTrustManager.CaFile.read(caCerts);
         return new MutualTls(keyManager, PeerTrustManager.fromCaFile(() -> file));

@@ -15,8 +15,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * A trust manager that accepts certificates signed by a CA in a reloadable CA file, and gives a human-readable reason
  * for each rejection. Thread-safe.
  *
- * <p>The peer must be a node, unless {@link #withOperatorsAllowed} is used. A node is recognized by a certificate that is
- * valid for a server, because no node starts without one.
+ * <p>The peer must be a node, unless {@link #withOperatorsAllowed} is used. A node is recognized by a certificate that
+ * is valid for a server, because no node starts without one.
  *
  * <p>gRPC's {@code AdvancedTlsX509TrustManager} is no substitute: it cannot check a certificate outside a handshake,
  * which is necessary for newly loaded files and for resumed sessions.
@@ -86,7 +86,8 @@ public final class PeerTrustManager extends TrustManagerAdapter {
                 chain[0].checkValidity(); // the JDK skips this check for a certificate that is itself a trusted CA
                 return;
             } catch (CertificateException e) {
-                rejections.add(new CertificateException(CertificateErrors.describeRejection(chain, e, host, file.path()), e));
+                rejections.add(
+                        new CertificateException(CertificateErrors.describeRejection(chain, e, host, file.path()), e));
             }
         }
         throw rejections.get(0);

@@ -166,7 +166,9 @@ final class Branch<K, V> extends Node<K, V> {
         int splitIndex = position == nodes.length - 1 ? nodes.length - 1 : nodes.length / 2;
         return InsertResult.ofSplit(
                 fromArrays(Arrays.copyOfRange(keys, 0, splitIndex), Arrays.copyOfRange(nodes, 0, splitIndex)),
-                fromArrays(Arrays.copyOfRange(keys, splitIndex, keys.length), Arrays.copyOfRange(nodes, splitIndex, nodes.length)));
+                fromArrays(
+                        Arrays.copyOfRange(keys, splitIndex, keys.length),
+                        Arrays.copyOfRange(nodes, splitIndex, nodes.length)));
     }
 
     /**

@@ -106,7 +106,8 @@ public final class Leaf<K, V> extends Node<K, V> {
         Leaf<K, V> right = slice(middle, keys.length);
         return position <= middle
                 ? InsertResult.ofSplit(left.insert(position, key, value).left(), right)
-                : InsertResult.ofSplit(left, right.insert(position - middle, key, value).left());
+                : InsertResult.ofSplit(
+                        left, right.insert(position - middle, key, value).left());
     }
 
     @Nullable
@@ -146,7 +147,9 @@ public final class Leaf<K, V> extends Node<K, V> {
         if (keptCount == keys.length) {
             return this;
         }
-        return keptCount == 0 ? null : new Leaf<>(Arrays.copyOf(keptKeys, keptCount), Arrays.copyOf(keptValues, keptCount));
+        return keptCount == 0
+                ? null
+                : new Leaf<>(Arrays.copyOf(keptKeys, keptCount), Arrays.copyOf(keptValues, keptCount));
     }
 
     private Leaf<K, V> slice(int from, int to) {

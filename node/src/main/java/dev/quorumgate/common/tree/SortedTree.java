@@ -100,7 +100,8 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         }
         while (node instanceof Branch<K, V> branch) {
             int childIndex = branch.findChildIndex(limit, order);
-            node = branch.child(order.compare(branch.child(childIndex).firstKey(), limit) < 0 ? childIndex : childIndex - 1);
+            node = branch.child(
+                    order.compare(branch.child(childIndex).firstKey(), limit) < 0 ? childIndex : childIndex - 1);
         }
         Leaf<K, V> leaf = (Leaf<K, V>) node;
         int position = leaf.binarySearch(limit, order);

@@ -75,7 +75,9 @@ final class TreeDiff<K, V> {
      * because it may contain the smaller subtree.
      */
     private void visitCommonKey(Node<K, V> oldNode, Node<K, V> newNode) {
-        boolean descended = oldNode.size() >= newNode.size() ? before.descend() || after.descend() : after.descend() || before.descend();
+        boolean descended = oldNode.size() >= newNode.size()
+                ? before.descend() || after.descend()
+                : after.descend() || before.descend();
         if (!descended) {
             if (before.value() != after.value()) {
                 visitor.onDifference(before.key(), before.value(), after.value());

@@ -110,19 +110,22 @@ public final class TreePath<K, V> {
 
     private Node<K, V> replaceValue(Node<K, V> node, int level, V value) {
         return node instanceof Branch<K, V> branch
-                ? branch.withChildValues(childIndexes[level], replaceValue(branch.child(childIndexes[level]), level + 1, value))
+                ? branch.withChildValues(
+                        childIndexes[level], replaceValue(branch.child(childIndexes[level]), level + 1, value))
                 : ((Leaf<K, V>) node).withValue(position, value);
     }
 
     private Node.InsertResult<K, V> insertEntry(Node<K, V> node, int level, V value) {
         return node instanceof Branch<K, V> branch
-                ? branch.withGrownChild(childIndexes[level], insertEntry(branch.child(childIndexes[level]), level + 1, value))
+                ? branch.withGrownChild(
+                        childIndexes[level], insertEntry(branch.child(childIndexes[level]), level + 1, value))
                 : ((Leaf<K, V>) node).insert(-position - 1, key, value);
     }
 
     private @Nullable Node<K, V> removeEntry(Node<K, V> node, int level) {
         return node instanceof Branch<K, V> branch
-                ? branch.withReducedChild(childIndexes[level], removeEntry(branch.child(childIndexes[level]), level + 1))
+                ? branch.withReducedChild(
+                        childIndexes[level], removeEntry(branch.child(childIndexes[level]), level + 1))
                 : ((Leaf<K, V>) node).remove(position);
     }
 }

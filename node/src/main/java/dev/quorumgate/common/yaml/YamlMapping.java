@@ -50,8 +50,9 @@ public final class YamlMapping {
         /** Returns whether this scalar is one of the allowed values, and records a validation error otherwise. */
         public boolean checkOneOf(Collection<String> allowedValues) {
             if (!allowedValues.contains(value)) {
-                reject(YamlValueFormatter.quoteOrRedact(value) + " is not known; " + YamlValueFormatter.suggestSpelling(value, allowedValues)
-                        + " Expected one of " + allowedValues);
+                reject(YamlValueFormatter.quoteOrRedact(value) + " is not known; "
+                        + YamlValueFormatter.suggestSpelling(value, allowedValues) + " Expected one of "
+                        + allowedValues);
                 return false;
             }
             return true;
@@ -126,7 +127,8 @@ public final class YamlMapping {
             String key = entry.getKey();
             if (!keys.contains(key)) {
                 errors.add(
-                        entry.getValue().keyPosition, YamlValueFormatter.quoteOrRedact(key) + " is unknown; expected one of " + keys);
+                        entry.getValue().keyPosition,
+                        YamlValueFormatter.quoteOrRedact(key) + " is unknown; expected one of " + keys);
                 isValid = false;
             } else if (entry.getValue().value instanceof ScalarNode value
                     && (value.getTag().equals(Tag.NULL) || value.getValue().isEmpty())) {
@@ -179,7 +181,8 @@ public final class YamlMapping {
             if (!knownKeys.contains(key)) {
                 errors.add(
                         entry.keyPosition(),
-                        YamlValueFormatter.quoteOrRedact(key) + " is unknown; " + YamlValueFormatter.suggestSpelling(key, knownKeys));
+                        YamlValueFormatter.quoteOrRedact(key) + " is unknown; "
+                                + YamlValueFormatter.suggestSpelling(key, knownKeys));
             }
         });
     }
@@ -204,7 +207,11 @@ public final class YamlMapping {
 
     private Optional<Scalar> toScalar(String key, Node node) {
         return Optional.of(node)
-                .filter(candidate -> checkType(candidate instanceof ScalarNode && !candidate.getTag().equals(Tag.NULL), key, candidate, "a string"))
+                .filter(candidate -> checkType(
+                        candidate instanceof ScalarNode && !candidate.getTag().equals(Tag.NULL),
+                        key,
+                        candidate,
+                        "a string"))
                 .map(scalar -> new Scalar(key, ((ScalarNode) scalar).getValue(), positionOf(scalar), errors));
     }
 

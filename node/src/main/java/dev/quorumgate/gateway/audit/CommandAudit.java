@@ -71,7 +71,8 @@ public record CommandAudit(Actor actor, Command command, Executor logExecutor) {
         } else if (outcome instanceof Outcome.SeriesChanged changed && changed.series() > 0) {
             AuditLog.write(actor, action, AuditLog.DONE, changed.series());
         } else if (outcome instanceof Outcome.PartiallyApplied stopped) {
-            AuditLog.write(actor, action, AuditLog.DONE, stopped.partialOutcome().series());
+            AuditLog.write(
+                    actor, action, AuditLog.DONE, stopped.partialOutcome().series());
         } else if (outcome instanceof Outcome.Accepted accepted
                 && (accepted.deletedGroups() > 0 || step instanceof Command.Wipe)) {
             AuditLog.write(actor, action, AuditLog.DONE, accepted.deletedGroups());

@@ -22,8 +22,7 @@ public final class KeyPatterns {
     private static final String RANDOM_CHAR = "[b-df-hj-np-tv-z0-9]";
 
     /** Matches a CronJob pod name. The random suffix is optional, because an indexed pod's host name has none. */
-    private static final Pattern CRON_JOB_POD =
-            Pattern.compile("(.+)-([2-9]\\d{7})(?=-)(-\\d{1,4})?(-[a-z0-9]{5})?");
+    private static final Pattern CRON_JOB_POD = Pattern.compile("(.+)-([2-9]\\d{7})(?=-)(-\\d{1,4})?(-[a-z0-9]{5})?");
 
     private static final Pattern DEPLOYMENT_POD =
             Pattern.compile("(.+)-(" + RANDOM_CHAR + "{8,10}|[0-9a-f]{8,10})-" + RANDOM_CHAR + "{5}");
@@ -130,10 +129,10 @@ public final class KeyPatterns {
         for (Label label : key.labels()) {
             Matcher pod = CRON_JOB_POD.matcher(label.value().length() > LENGTH_MAX ? "" : label.value());
             if (isBuildNumber(label)) {
-numbers.append(label.value());
-} else if (pod.matches()) {
-numbers.append(pod.group(2));
-}
+                numbers.append(label.value());
+            } else if (pod.matches()) {
+                numbers.append(pod.group(2));
+            }
         }
         return numbers.toString();
     }
@@ -141,8 +140,8 @@ numbers.append(pod.group(2));
     /** Returns the labels that name a team or an environment. */
     public static List<Label> teamAndEnvironmentLabels(GroupingKey key) {
         List<Label> scope = new ArrayList<>(key.labels());
-        scope.removeIf(label ->
-                !SCOPE_LABELS.contains(label.name()) || PREVIEW_ENVIRONMENT.matcher(label.value()).lookingAt());
+        scope.removeIf(label -> !SCOPE_LABELS.contains(label.name())
+                || PREVIEW_ENVIRONMENT.matcher(label.value()).lookingAt());
         return scope;
     }
 

@@ -60,7 +60,8 @@ public final class DeletionService {
      * @param adminApiEnabled true if clients other than operators may delete all groups through a search
      * @param trashBytesMax supplies the trash capacity that would apply if this node were the leader
      */
-    public DeletionService(CommandAppender appender, PushPolicy rules, boolean adminApiEnabled, LongSupplier trashBytesMax) {
+    public DeletionService(
+            CommandAppender appender, PushPolicy rules, boolean adminApiEnabled, LongSupplier trashBytesMax) {
         this.appender = appender;
         this.rules = rules;
         this.guards = new DeletionGuards(adminApiEnabled);
@@ -80,7 +81,8 @@ public final class DeletionService {
         return deleteFirstExisting(client, key.lookupCandidates().iterator());
     }
 
-    private CompletableFuture<Outcome.Accepted> deleteFirstExisting(Client client, Iterator<GroupingKey> candidateKeys) {
+    private CompletableFuture<Outcome.Accepted> deleteFirstExisting(
+            Client client, Iterator<GroupingKey> candidateKeys) {
         return delete(client, new Command.Delete(candidateKeys.next()))
                 .thenCompose(outcome -> Hint.isPresentIn(Hint.NoSuchGroup.class, outcome) && candidateKeys.hasNext()
                         ? deleteFirstExisting(client, candidateKeys)
@@ -149,7 +151,8 @@ public final class DeletionService {
             throw selection.notFoundError();
         }
         DeletionGuards.requireExpectedCount(request.expectedCount(), keys.size(), "groups");
-        return new Retirement.Preview(keys, DeletionGuards.hasUnreadableGroups(permissions, deletable), selection.collectWarnings());
+        return new Retirement.Preview(
+                keys, DeletionGuards.hasUnreadableGroups(permissions, deletable), selection.collectWarnings());
     }
 
     /**
@@ -186,7 +189,9 @@ public final class DeletionService {
                                 (updatedView, failure) -> new Retirement.Result(
                                         deleted.deletedGroups(),
                                         Hint.NotRestorable.countIn(deleted),
-                                        failure == null ? findDeletionId(keys, updatedView, seenSequence) : OptionalLong.empty(),
+                                        failure == null
+                                                ? findDeletionId(keys, updatedView, seenSequence)
+                                                : OptionalLong.empty(),
                                         warnings),
                                 client.executor()));
     }
@@ -254,7 +259,8 @@ public final class DeletionService {
 
     private static SeriesQuery.Result findSeries(StateView view, SeriesQuery query, OptionalLong expectedCount) {
         try {
-            SeriesQuery.Result matches = query.find(view).orElseThrow(() -> RequestException.groupNotFound(query.key()));
+            SeriesQuery.Result matches =
+                    query.find(view).orElseThrow(() -> RequestException.groupNotFound(query.key()));
             DeletionGuards.requireExpectedCount(expectedCount, matches.count(), "series");
             return matches;
         } catch (InvalidParameterException e) {

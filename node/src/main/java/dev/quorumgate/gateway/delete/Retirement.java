@@ -66,7 +66,8 @@ public record Retirement(String job, Optional<String> checkId, OptionalLong expe
     private GroupingKey parseCheckId(String id) {
         List<Label> labels = new ArrayList<>(List.of(new Label(GroupingKey.JOB, job)));
         try {
-            for (LabelMatcher matcher : SelectorParser.parseGroupSelector(List.of(id)).matchers()) {
+            for (LabelMatcher matcher :
+                    SelectorParser.parseGroupSelector(List.of(id)).matchers()) {
                 if (matcher.operator() != LabelMatcher.Operator.EQUAL) {
                     throw invalidCheckIdError("only the = operator is supported");
                 }

@@ -36,7 +36,8 @@ final class RetirementSelection {
     }
 
     private static JobEvaluator newEvaluator(StateView view, Permissions readPermissions) {
-        return new JobEvaluator(view.filterByPermission(readPermissions, Permission.SCRAPE), readPermissions, Instant.now());
+        return new JobEvaluator(
+                view.filterByPermission(readPermissions, Permission.SCRAPE), readPermissions, Instant.now());
     }
 
     /** Returns the selected grouping keys that the client may both delete and scrape. */

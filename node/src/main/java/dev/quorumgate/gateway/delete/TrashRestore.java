@@ -34,13 +34,13 @@ public record TrashRestore(
      */
     static CompletableFuture<TrashRestore> run(
             TrashQuery.Result matches, PushPolicy rules, Function<Command, CompletableFuture<Outcome>> append) {
-        CompletableFuture<TrashRestore> result =
-                append.apply(Command.Restore.of(matches.groupKeys(), rules)).thenApply(outcome -> fromGroupOutcome(outcome, matches));
+        CompletableFuture<TrashRestore> result = append.apply(Command.Restore.of(matches.groupKeys(), rules))
+                .thenApply(outcome -> fromGroupOutcome(outcome, matches));
         for (TrashQuery.SeriesDeletion deletion : matches.seriesDeletions()) {
             Command command =
                     new Command.RestoreSeries(deletion.group(), deletion.id(), rules.checked(), rules.storeLimits());
-            result = result.thenCompose(
-                    partial -> append.apply(command).thenApply(outcome -> partial.withSeriesOutcome(deletion, outcome)));
+            result = result.thenCompose(partial ->
+                    append.apply(command).thenApply(outcome -> partial.withSeriesOutcome(deletion, outcome)));
         }
         return result;
     }
@@ -63,7 +63,8 @@ public record TrashRestore(
         if (outcome instanceof Outcome.PartiallyApplied stopped) {
             Outcome.SeriesChanged restored = stopped.partialOutcome();
             return withSeriesOutcome(deletion, restored)
-                    .withSkippedSeries(deletion, deletion.series() - restored.series() - restored.lost(), stopped.refusal());
+                    .withSkippedSeries(
+                            deletion, deletion.series() - restored.series() - restored.lost(), stopped.refusal());
         }
         if (outcome instanceof Outcome.Rejected rejected) {
             return withSkippedSeries(deletion, deletion.series(), rejected);

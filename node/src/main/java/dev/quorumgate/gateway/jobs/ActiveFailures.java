@@ -68,7 +68,8 @@ final class ActiveFailures {
     private record PeerResults(Optional<FirstReport> secondLastSuccess, int countTrailingFailures) {}
 
     ActiveFailures(List<CheckRuns> checks) {
-        this.checksByScope = checks.stream().allMatch(CheckRuns::isFailureFree) ? Map.of() : CheckRuns.groupByScheduleScope(checks);
+        this.checksByScope =
+                checks.stream().allMatch(CheckRuns::isFailureFree) ? Map.of() : CheckRuns.groupByScheduleScope(checks);
     }
 
     /**
@@ -96,7 +97,9 @@ final class ActiveFailures {
         return Optional.ofNullable(latest);
     }
 
-    /** Returns whether {@link #findFailure} has dismissed a failure of the check because newer one-offs have succeeded. */
+    /**
+     * Returns whether {@link #findFailure} has dismissed a failure of the check because newer one-offs have succeeded.
+     */
     boolean isSuperseded(CheckRuns check) {
         return superseded.contains(check);
     }
@@ -107,9 +110,11 @@ final class ActiveFailures {
         List<CheckRuns> peers = checksByScope.getOrDefault(check.scheduleScope(), List.of());
         if (isOneOff && (peers.size() > 1 || last.source() == RunResult.Source.PROCESS)) {
             PeerResults summary = peerResults.computeIfAbsent(
-                    List.of(check.scheduleScope(), last.source()), any -> summarizePeers(peers, last.source(), check.policy()));
+                    List.of(check.scheduleScope(), last.source()),
+                    any -> summarizePeers(peers, last.source(), check.policy()));
             if (summary.secondLastSuccess
-                    .filter(success -> success.belongsToLaterRun(new FirstReport(last.key(), last.timeNanos()), check.runWindowNanos()))
+                    .filter(success -> success.belongsToLaterRun(
+                            new FirstReport(last.key(), last.timeNanos()), check.runWindowNanos()))
                     .isPresent()) {
                 superseded.add(check);
                 return false;
@@ -132,7 +137,9 @@ final class ActiveFailures {
         }
         successes.sort(Comparator.comparingLong(each -> -each.timeNanos));
         oneOffResults.sort(RunResult.OLDEST_FIRST);
-        return new PeerResults(successes.stream().skip(1).findFirst(), countTrailingFailures(RunResult.mergeOverlapping(oneOffResults, policy)));
+        return new PeerResults(
+                successes.stream().skip(1).findFirst(),
+                countTrailingFailures(RunResult.mergeOverlapping(oneOffResults, policy)));
     }
 
     private static List<FirstReport> findFirstRunSuccesses(CheckRuns check, List<RunResult> results) {
@@ -145,7 +152,8 @@ final class ActiveFailures {
                 .filter(hostResults -> hostOf(hostResults.get(0), check).isEmpty()
                         ? singleRunKeys.contains(hostResults.get(0).key())
                         : hostResults.size() == 1)
-                .map(hostResults -> new FirstReport(hostResults.get(0).key(), hostResults.get(0).startOrEndNanos()))
+                .map(hostResults -> new FirstReport(
+                        hostResults.get(0).key(), hostResults.get(0).startOrEndNanos()))
                 .toList();
     }
 
@@ -165,9 +173,7 @@ final class ActiveFailures {
             long flaps = IntStream.range(0, latestFirst.size())
                     .filter(i -> latestFirst.get(i) && (i == 0 || !latestFirst.get(i - 1)))
                     .count();
-            if (runs.get(0).source().countsAsRun()
-                    && flaps >= FLAPS_MIN
-                    && latestFirst.indexOf(true) < RECOVERY_RUNS) {
+            if (runs.get(0).source().countsAsRun() && flaps >= FLAPS_MIN && latestFirst.indexOf(true) < RECOVERY_RUNS) {
                 return Optional.of(new Job.FlappingCheck(
                         check.check().key().labels(), Collections.frequency(latestFirst, true), latestFirst.size()));
             }
@@ -182,7 +188,8 @@ final class ActiveFailures {
     }
 
     /**
-     * Returns {@link #allFailedHistories}, or an empty list if the latest groups alone show that the check has recovered.
+     * Returns {@link #allFailedHistories}, or an empty list if the latest groups alone show that the check has
+     * recovered.
      */
     private static List<List<RunResult>> recentFailedHistories(CheckRuns check) {
         if (check.isFailureFree()) {
@@ -222,7 +229,8 @@ final class ActiveFailures {
                     .orElse(0);
             results.removeIf(result -> result.host().isEmpty() && result.timeNanos() < lastWithHost);
             groupBy(results, result -> hostOf(result, check))
-                    .forEach(hostResults -> histories.add(RunResult.mergeOverlapping(extendContainerRuns(hostResults, check), check.policy())));
+                    .forEach(hostResults -> histories.add(
+                            RunResult.mergeOverlapping(extendContainerRuns(hostResults, check), check.policy())));
         }
         return histories;
     }
@@ -240,7 +248,14 @@ final class ActiveFailures {
         for (GroupRuns runs : check.check().groups()) {
             // Successful pushes are not recorded, but the longest gap gives the earliest possible time of the previous
             // push.
-            long longestGapNanos = TimeUnit.SECONDS.toNanos(runs.group().runIntervals().longestGapSeconds() + 1); if (!runs.group().runIntervals().isEmpty()) { previousReportNanos.put(runs.key(), Math.max(runs.group().runIntervals().firstNanos(), runs.group().lastRunNanos() - longestGapNanos));
+            long longestGapNanos =
+                    TimeUnit.SECONDS.toNanos(runs.group().runIntervals().longestGapSeconds() + 1);
+            if (!runs.group().runIntervals().isEmpty()) {
+                previousReportNanos.put(
+                        runs.key(),
+                        Math.max(
+                                runs.group().runIntervals().firstNanos(),
+                                runs.group().lastRunNanos() - longestGapNanos));
             }
         }
         List<RunResult> widened = new ArrayList<>();
@@ -261,10 +276,11 @@ final class ActiveFailures {
         return widened;
     }
 
-    private static Collection<List<RunResult>> groupBy(List<RunResult> results, Function<RunResult, Object> classifier) {
+    private static Collection<List<RunResult>> groupBy(
+            List<RunResult> results, Function<RunResult, Object> classifier) {
         Map<Object, List<RunResult>> grouped = new LinkedHashMap<>();
-        results.forEach(each ->
-                grouped.computeIfAbsent(classifier.apply(each), any -> new ArrayList<>()).add(each));
+        results.forEach(each -> grouped.computeIfAbsent(classifier.apply(each), any -> new ArrayList<>())
+                .add(each));
         return grouped.values();
     }
 

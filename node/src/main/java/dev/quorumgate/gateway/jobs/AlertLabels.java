@@ -54,7 +54,8 @@ public final class AlertLabels {
                 .limit(GROUPING_LABELS_MAX)
                 .forEach(label -> {
                     String name = OtlpNames.toLabelName(label.name());
-                    labels.putIfAbsent(isAllowedName(name) ? name : PREFIX + name, Utf16.truncate(label.value(), LENGTH_MAX));
+                    labels.putIfAbsent(
+                            isAllowedName(name) ? name : PREFIX + name, Utf16.truncate(label.value(), LENGTH_MAX));
                 });
         if (isLearned) {
             labels.put("schedule_origin", "learned");

@@ -21,7 +21,11 @@ import java.util.stream.Collectors;
  */
 record Check(CheckKey key, JobPolicy policy, Optional<Job.DeclaredSettings> pingSettings, List<GroupRuns> groups) {
     /** Creates a check by merging its groups' ping settings over the job-wide settings stored by log format 8. */
-    static Check of(CheckKey key, List<GroupRuns> groups, Optional<Job.DeclaredSettings> jobSettings, JobPolicyFactory policies) {
+    static Check of(
+            CheckKey key,
+            List<GroupRuns> groups,
+            Optional<Job.DeclaredSettings> jobSettings,
+            JobPolicyFactory policies) {
         Optional<Job.DeclaredSettings> pingSettings = jobSettings;
         JobSettings settings = jobSettings.map(Job.DeclaredSettings::settings).orElse(JobSettings.NONE);
         JobSettings previous = null;
@@ -31,7 +35,7 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.DeclaredSettings> ping
             }
             previous = runs.groupPolicy().pingSettings();
             PingSettings sent = runs.group().runs().pingSettings().orElseThrow();
-JobSettings merged = settings.with(sent.settings());
+            JobSettings merged = settings.with(sent.settings());
             if (!merged.equals(settings)) {
                 settings = merged;
                 pingSettings = merged.equals(JobSettings.NONE)
@@ -45,7 +49,9 @@ JobSettings merged = settings.with(sent.settings());
         JobPolicy latestPolicy = latest.groupPolicy().jobPolicy();
         return new Check(
                 key,
-                Objects.equals(latestPolicy.pingSettings(), settings) ? latestPolicy : policies.policyOf(latest.key(), settings),
+                Objects.equals(latestPolicy.pingSettings(), settings)
+                        ? latestPolicy
+                        : policies.policyOf(latest.key(), settings),
                 pingSettings,
                 sorted);
     }
@@ -101,7 +107,8 @@ JobSettings merged = settings.with(sent.settings());
         for (GroupRuns runs : groups) {
             boolean hasDeclaredSchedule = policy.scheduleOrigin() == Job.Origin.RULE
                     || runs.group().runs().pingSettings().isPresent();
-            if (runs.presence() != GroupRuns.Presence.DELETED || (policy.isExpectedAfterDeletion() && hasDeclaredSchedule)) {
+            if (runs.presence() != GroupRuns.Presence.DELETED
+                    || (policy.isExpectedAfterDeletion() && hasDeclaredSchedule)) {
                 return true;
             }
         }

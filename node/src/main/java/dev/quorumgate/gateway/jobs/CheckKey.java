@@ -27,6 +27,7 @@ record CheckKey(GroupingKey labels) {
         return id.labels().size() == labels.labels().size()
                 && id.labels().stream()
                         .allMatch(label -> labels.labels().contains(label)
-                                || (labels.hasLabel(label.name()) && group.labels().contains(label)));
+                                || (labels.hasLabel(label.name())
+                                        && group.labels().contains(label)));
     }
 }

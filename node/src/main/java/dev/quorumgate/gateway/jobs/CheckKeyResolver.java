@@ -141,6 +141,7 @@ final class CheckKeyResolver {
     private CheckKey keyFromPolicy(GroupingKey key, GroupPolicy groupPolicy) {
         return groupPolicy.checkKeyHash() == 0
                 ? new CheckKey(key)
-                : keysByHash.computeIfAbsent(groupPolicy.checkKeyHash(), any -> CheckKey.of(key, groupPolicy.jobPolicy()));
+                : keysByHash.computeIfAbsent(
+                        groupPolicy.checkKeyHash(), any -> CheckKey.of(key, groupPolicy.jobPolicy()));
     }
 }

@@ -64,7 +64,10 @@ final class CheckRuns {
             if (!runs.groupPolicy().isFailureFree()) {
                 isFailureFree = false;
                 runs.pings().openStarts().forEach(start -> addStartedRun(runs, start));
-                runs.groupPolicy().lastSuccessSeconds().ifPresent(successSeconds -> timeDependentResults.add(evaluateLastSuccess(runs, successSeconds)));
+                runs.groupPolicy()
+                        .lastSuccessSeconds()
+                        .ifPresent(
+                                successSeconds -> timeDependentResults.add(evaluateLastSuccess(runs, successSeconds)));
             }
             if (!runs.group().runs().processes().runs().isEmpty()) {
                 runDeadlineNanos = Math.max(runDeadlineNanos, runs.lastProcessExitNanos());
@@ -75,7 +78,8 @@ final class CheckRuns {
 
     private void addStartedRun(GroupRuns group, PingHistory.Start start) {
         Duration limit = job.runCounters()
-                .maxRunDuration(group.key(), group.pings(), policy().pingSettings(), job.rules(), SelectorMatcher.DIRECT);
+                .maxRunDuration(
+                        group.key(), group.pings(), policy().pingSettings(), job.rules(), SelectorMatcher.DIRECT);
         long deadline = start.timeNanos() + limit.toNanos();
         if (nowNanos > deadline) {
             timeDependentResults.add(group.createResult(
@@ -133,9 +137,13 @@ final class CheckRuns {
             long sincePrevious =
                     lastRunNanos == 0 || !followsPrevious ? 0 : TimeUnit.NANOSECONDS.toSeconds(first - lastRunNanos);
             longestGapSeconds = Math.max(
-                    longestGapSeconds, Math.max(sincePrevious, group.runIntervals().longestGapSeconds()));
+                    longestGapSeconds,
+                    Math.max(sincePrevious, group.runIntervals().longestGapSeconds()));
             firstRunNanos = Math.min(
-                    firstRunNanos, group.runIntervals().isEmpty() ? first : group.runIntervals().firstNanos());
+                    firstRunNanos,
+                    group.runIntervals().isEmpty()
+                            ? first
+                            : group.runIntervals().firstNanos());
             lastRunNanos = Math.max(lastRunNanos, last);
         }
     }
@@ -208,7 +216,8 @@ final class CheckRuns {
      * which it failed if it has never succeeded.
      */
     boolean mayHaveRunConcurrently(CheckRuns other) {
-        long time = other.successTimesNanos().max().orElse(other.check.latestGroup().lastActivityNanos());
+        long time =
+                other.successTimesNanos().max().orElse(other.check.latestGroup().lastActivityNanos());
         // Successful pushes are not recorded, and a learned interval mistakes hosts with staggered schedules for a
         // single host.
         boolean hasRecords = !policy().usesLearnedInterval()
@@ -233,7 +242,8 @@ final class CheckRuns {
     long overdueAtSeconds() {
         return lastRunNanos == 0
                 ? Long.MAX_VALUE
-                : OverduePrefilter.overdueAtSeconds(firstRunNanos, lastRunNanos, longestGapSeconds, policy().eachGroup());
+                : OverduePrefilter.overdueAtSeconds(
+                        firstRunNanos, lastRunNanos, longestGapSeconds, policy().eachGroup());
     }
 
     private Optional<Schedule> schedule() {
@@ -294,7 +304,8 @@ final class CheckRuns {
         checks.forEach(check -> Stream.of(
                         check.scheduleScope(), new ScheduleScope(check.policy().scheduleKey(), List.of()))
                 .distinct()
-                .forEach(scope -> checksByScope.computeIfAbsent(scope, any -> new ArrayList<>())
+                .forEach(scope -> checksByScope
+                        .computeIfAbsent(scope, any -> new ArrayList<>())
                         .add(check)));
         return checksByScope;
     }
@@ -310,7 +321,9 @@ final class CheckRuns {
     }
 
     ScheduleScope scheduleScope() {
-        return new ScheduleScope(policy().scheduleKey(), KeyPatterns.teamAndEnvironmentLabels(check.key().labels()));
+        return new ScheduleScope(
+                policy().scheduleKey(),
+                KeyPatterns.teamAndEnvironmentLabels(check.key().labels()));
     }
 
     /**

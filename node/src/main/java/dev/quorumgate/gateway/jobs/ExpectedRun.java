@@ -39,12 +39,14 @@ record ExpectedRun(
         Map<JobPolicy.ScheduleKey, List<CheckRuns>> bySchedule = new LinkedHashMap<>();
         List<CheckRuns> unscheduled = new ArrayList<>();
         for (CheckRuns check : checks) {
-if (check.policy().usesLearnedInterval()) {
-unscheduled.add(check);
-} else {
-bySchedule.computeIfAbsent(check.policy().scheduleKey(), any -> new ArrayList<>()).add(check);
-}
-}
+            if (check.policy().usesLearnedInterval()) {
+                unscheduled.add(check);
+            } else {
+                bySchedule
+                        .computeIfAbsent(check.policy().scheduleKey(), any -> new ArrayList<>())
+                        .add(check);
+            }
+        }
         List<ExpectedRun> expectedRuns = new ArrayList<>();
         bySchedule.values().forEach(sameSchedule -> expectedRuns.addAll(findForSchedule(sameSchedule, job, now)));
         unscheduled.removeIf(check -> !check.check().exists());
@@ -56,17 +58,21 @@ bySchedule.computeIfAbsent(check.policy().scheduleKey(), any -> new ArrayList<>(
 
     /** Returns the expected runs of checks that have the same declared schedule. */
     private static List<ExpectedRun> findForSchedule(List<CheckRuns> checks, JobSnapshot job, Instant now) {
-        List<CheckRuns> separate = checks.stream().filter(ExpectedRun::isEvaluatedSeparately).toList();
+        List<CheckRuns> separate =
+                checks.stream().filter(ExpectedRun::isEvaluatedSeparately).toList();
         List<ExpectedRun> runs = new ArrayList<>();
-        separate.forEach(check -> fromDeclaredSchedule(List.of(check), /* isPerCheck= */ true).ifPresent(runs::add));
-        Optional<ExpectedRun> shared = separate.size() == checks.size() ? Optional.empty() : fromDeclaredSchedule(checks, false);
+        separate.forEach(check ->
+                fromDeclaredSchedule(List.of(check), /* isPerCheck= */ true).ifPresent(runs::add));
+        Optional<ExpectedRun> shared =
+                separate.size() == checks.size() ? Optional.empty() : fromDeclaredSchedule(checks, false);
         if (shared.isEmpty()) {
             return runs;
         }
         boolean hasPerCheckRuns = !runs.isEmpty();
         if (checks.size() > 1 && (hasPerCheckRuns || !shared.get().due.isOverdue(now))) {
             runs.addAll(findMissedIgnoringRule(checks, job, now));
-            CheckRuns.groupByScheduleScope(checks).forEach((scope, peers) -> runs.addAll(findOverdueOneOffs(scope, peers, now)));
+            CheckRuns.groupByScheduleScope(checks)
+                    .forEach((scope, peers) -> runs.addAll(findOverdueOneOffs(scope, peers, now)));
         }
         // With per-check runs, the shared run is overdue only when they are, and needs no separate alert.
         if (!hasPerCheckRuns) {
@@ -82,15 +88,24 @@ bySchedule.computeIfAbsent(check.policy().scheduleKey(), any -> new ArrayList<>(
     private static List<ExpectedRun> findMissedIgnoringRule(List<CheckRuns> checks, JobSnapshot job, Instant now) {
         IdentityHashMap<JobPolicy, JobPolicy> policies = new IdentityHashMap<>();
         Map<CheckRuns, CheckRuns> originals = new LinkedHashMap<>();
-        checks.stream().filter(candidate -> candidate.policy().hasSharedSchedule()).forEach(candidate -> {
-            JobPolicy policy = policies.computeIfAbsent(candidate.policy(), JobPolicy::withoutRule);
-            originals.put(candidate.withPolicy(policy, candidate.check().pingSettings()), candidate);
-        });
+        checks.stream()
+                .filter(candidate -> candidate.policy().hasSharedSchedule())
+                .forEach(candidate -> {
+                    JobPolicy policy = policies.computeIfAbsent(candidate.policy(), JobPolicy::withoutRule);
+                    originals.put(candidate.withPolicy(policy, candidate.check().pingSettings()), candidate);
+                });
         List<ExpectedRun> missed = new ArrayList<>();
         for (ExpectedRun candidate : findAll(List.copyOf(originals.keySet()), job, now, /* isWholeJob= */ false)) {
-            List<CheckRuns> originalChecks = candidate.checks.stream().map(originals::get).toList();
+            List<CheckRuns> originalChecks =
+                    candidate.checks.stream().map(originals::get).toList();
             if (candidate.due.isOverdue(now) && findMissed(originalChecks, now).isPresent()) {
-                missed.add(new ExpectedRun(originalChecks, candidate.latestCheck, candidate.isPerCheck, candidate.schedule, candidate.due, candidate.sinceSeconds));
+                missed.add(new ExpectedRun(
+                        originalChecks,
+                        candidate.latestCheck,
+                        candidate.isPerCheck,
+                        candidate.schedule,
+                        candidate.due,
+                        candidate.sinceSeconds));
             }
         }
         return missed;
@@ -100,7 +115,8 @@ bySchedule.computeIfAbsent(check.policy().scheduleKey(), any -> new ArrayList<>(
      * Returns the missed runs of the most recent one-offs in a team and environment, or nothing while new single-run
      * groups keep satisfying the schedule.
      */
-    private static List<ExpectedRun> findOverdueOneOffs(CheckRuns.ScheduleScope scope, List<CheckRuns> checks, Instant now) {
+    private static List<ExpectedRun> findOverdueOneOffs(
+            CheckRuns.ScheduleScope scope, List<CheckRuns> checks, Instant now) {
         List<CheckRuns> singleRunChecks = checks.stream()
                 .filter(check ->
                         check.isOneOff() || check.hasRunOnce(check.check().latestGroup()))
@@ -121,7 +137,9 @@ bySchedule.computeIfAbsent(check.policy().scheduleKey(), any -> new ArrayList<>(
 
     /** Returns the run that all the given checks have missed, or empty if no run is overdue. */
     static Optional<ExpectedRun> findMissed(List<CheckRuns> checks, Instant now) {
-        return checks.isEmpty() ? Optional.empty() : fromDeclaredSchedule(checks, true).filter(each -> each.due.isOverdue(now));
+        return checks.isEmpty()
+                ? Optional.empty()
+                : fromDeclaredSchedule(checks, true).filter(each -> each.due.isOverdue(now));
     }
 
     private static boolean isEvaluatedSeparately(CheckRuns check) {
@@ -145,18 +163,23 @@ bySchedule.computeIfAbsent(check.policy().scheduleKey(), any -> new ArrayList<>(
             hasPlaceholder |= check.check().latestGroup().presence() == GroupRuns.Presence.AWAITED;
             declaredAtNanos = Math.min(
                     declaredAtNanos,
-                    check.check().pingSettings().map(Job.DeclaredSettings::sinceNanos).orElse(0L));
+                    check.check()
+                            .pingSettings()
+                            .map(Job.DeclaredSettings::sinceNanos)
+                            .orElse(0L));
         }
         Schedule schedule = policy.schedule().orElse(null);
         long lastRunSeconds = toSeconds(latestCheck.lastRunNanos());
         boolean isFromPing = policy.scheduleOrigin() == Job.Origin.PING;
         long sinceSeconds = 0;
-if (isFromPing) {
-sinceSeconds = toSeconds(declaredAtNanos);
-} else if (schedule instanceof CronSchedule || (hasPlaceholder && lastRunSeconds == 0)) {
-sinceSeconds = policy.scheduleKey().appliedAtSeconds();
-}
-        long from = isFromPing || hasPlaceholder || lastRunSeconds == 0 ? Math.max(lastRunSeconds, sinceSeconds) : lastRunSeconds;
+        if (isFromPing) {
+            sinceSeconds = toSeconds(declaredAtNanos);
+        } else if (schedule instanceof CronSchedule || (hasPlaceholder && lastRunSeconds == 0)) {
+            sinceSeconds = policy.scheduleKey().appliedAtSeconds();
+        }
+        long from = isFromPing || hasPlaceholder || lastRunSeconds == 0
+                ? Math.max(lastRunSeconds, sinceSeconds)
+                : lastRunSeconds;
         if (schedule == null || !exists || from == 0) {
             return Optional.empty();
         }
@@ -167,14 +190,16 @@ sinceSeconds = policy.scheduleKey().appliedAtSeconds();
             DueTime following = schedule.nextDueTime(due.expected());
             due = 2 * (due.expected() - from) < following.expected() - due.expected() ? following : due;
         }
-        return Optional.of(new ExpectedRun(checks, latestCheck, isPerCheck, policy::schedule, extendDeadline(due, checks), sinceSeconds));
+        return Optional.of(new ExpectedRun(
+                checks, latestCheck, isPerCheck, policy::schedule, extendDeadline(due, checks), sinceSeconds));
     }
 
     /**
      * Returns the expected runs of checks without a declared schedule. The interval is learned from the whole job's
      * history, so one check can become overdue while the others keep running.
      */
-    private static List<ExpectedRun> fromLearnedInterval(List<CheckRuns> checks, JobSnapshot job, boolean isWholeJob, Instant now) {
+    private static List<ExpectedRun> fromLearnedInterval(
+            List<CheckRuns> checks, JobSnapshot job, boolean isWholeJob, Instant now) {
         List<ExpectedRun> expectedRuns = new ArrayList<>();
         List<CheckRuns> jobWideChecks = new ArrayList<>();
         boolean isJobActive = job.learnedDueTime()
@@ -182,13 +207,20 @@ sinceSeconds = policy.scheduleKey().appliedAtSeconds();
                 .isPresent();
         for (CheckRuns check : checks) {
             fromGroupHistory(check)
-                    .or(() -> isJobActive && job.checks().size() > 1 ? findMissedInActiveJob(check, job, now) : Optional.empty())
+                    .or(() -> isJobActive && job.checks().size() > 1
+                            ? findMissedInActiveJob(check, job, now)
+                            : Optional.empty())
                     .ifPresentOrElse(expectedRuns::add, () -> jobWideChecks.add(check));
         }
         if (isWholeJob && !jobWideChecks.isEmpty()) {
             job.learnedDueTime()
                     .ifPresent(due -> expectedRuns.add(new ExpectedRun(
-                            jobWideChecks, mostRecentlyRun(jobWideChecks), false, job.learnedSchedule(), extendDeadline(due, jobWideChecks), 0)));
+                            jobWideChecks,
+                            mostRecentlyRun(jobWideChecks),
+                            false,
+                            job.learnedSchedule(),
+                            extendDeadline(due, jobWideChecks),
+                            0)));
         }
         return expectedRuns;
     }
@@ -212,7 +244,8 @@ sinceSeconds = policy.scheduleKey().appliedAtSeconds();
         if (check.overdueAtSeconds() > now.getEpochSecond()
                 || check.isOneOff()
                 || (!check.check().hasGroupWith(GroupRuns.Presence.STORED)
-                        && toSeconds(check.lastRunNanos() + JobReader.EXPIRED_RETENTION_NANOS) < now.getEpochSecond())) {
+                        && toSeconds(check.lastRunNanos() + JobReader.EXPIRED_RETENTION_NANOS)
+                                < now.getEpochSecond())) {
             return Optional.empty();
         }
         Duration longestGap = Duration.ofSeconds(check.longestGapSeconds());
@@ -220,7 +253,9 @@ sinceSeconds = policy.scheduleKey().appliedAtSeconds();
                 .get()
                 .map(jobSchedule -> forSingleCheck(
                         check,
-                        jobSchedule.interval().multipliedBy(4).compareTo(longestGap) < 0 ? new IntervalSchedule(longestGap) : jobSchedule,
+                        jobSchedule.interval().multipliedBy(4).compareTo(longestGap) < 0
+                                ? new IntervalSchedule(longestGap)
+                                : jobSchedule,
                         check.overdueAtSeconds()))
                 .filter(expected -> expected.due.isOverdue(now));
     }

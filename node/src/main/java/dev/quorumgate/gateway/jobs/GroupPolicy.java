@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
  * @param pingSettings the settings from the group's pings, including removals of settings, which sampling must not lose
  * @param checkKeyHash the hash of the group's check key, or 0 if the check key equals the grouping key
  * @param isFailureFree true if the group has no recorded failure, and cannot fail without another push
- * @param findConditionFailure the failure caused by the group's current values, or null if they meet no failure condition
- * @param lastSuccessSeconds the {@code last_success} gauge's value in Unix seconds, 0 if the gauge is missing, or empty if
- *     none is required
+ * @param findConditionFailure the failure caused by the group's current values, or null if they meet no failure
+ *     condition
+ * @param lastSuccessSeconds the {@code last_success} gauge's value in Unix seconds, 0 if the gauge is missing, or empty
+ *     if none is required
  */
 record GroupPolicy(
         JobPolicy jobPolicy,
@@ -45,8 +46,8 @@ record GroupPolicy(
     /**
      * The policies of the groups in one tree leaf, in leaf order.
      *
-     * @param healthyUntilSeconds the time, in Unix seconds, before which no group in the leaf is failing or overdue, unless its
-     *     whole job misses the learned interval
+     * @param healthyUntilSeconds the time, in Unix seconds, before which no group in the leaf is failing or overdue,
+     *     unless its whole job misses the learned interval
      */
     record LeafPolicies(long rulesVersion, List<GroupPolicy> policies, long healthyUntilSeconds) {}
 
@@ -89,7 +90,8 @@ record GroupPolicy(
                 ? null
                 : findConditionFailure(group, conditions, factory.rules()).orElse(null);
         Optional<String> gauge = factory.findRuleSetting(key, Rule::lastSuccess);
-        Optional<Long> lastSuccessSeconds = gauge.isEmpty() ? Optional.empty() : LastSuccess.readSeconds(group, gauge.get());
+        Optional<Long> lastSuccessSeconds =
+                gauge.isEmpty() ? Optional.empty() : LastSuccess.readSeconds(group, gauge.get());
         return new GroupPolicy(
                 jobPolicy,
                 group.runs().settings(),
@@ -111,7 +113,16 @@ record GroupPolicy(
     }
 
     GroupPolicy withoutCheckKeyHash() {
-        return checkKeyHash == 0 ? this : new GroupPolicy(jobPolicy, pingSettings, 0, isFailureFree, conditions, findConditionFailure, lastSuccessSeconds);
+        return checkKeyHash == 0
+                ? this
+                : new GroupPolicy(
+                        jobPolicy,
+                        pingSettings,
+                        0,
+                        isFailureFree,
+                        conditions,
+                        findConditionFailure,
+                        lastSuccessSeconds);
     }
 
     private static @Nullable GroupFamily findTestedFamily(Group group, FailureCondition condition) {
@@ -124,7 +135,8 @@ record GroupPolicy(
      * new rule takes effect immediately. For a total or a removed metric, uses the result recorded at the last push
      * instead.
      */
-    private static Optional<FailureCause> findConditionFailure(Group group, List<FailureCondition> conditions, Rules rules) {
+    private static Optional<FailureCause> findConditionFailure(
+            Group group, List<FailureCondition> conditions, Rules rules) {
         boolean isAggregated = group.isAggregated(rules);
         Optional<FailureCause> recorded = group.runs()
                 .lastPushFailure()

@@ -61,8 +61,9 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
      */
     static long firstRunNanos(Group group) {
         List<Run> pings = group.runs().pings().finishedRuns();
-        long first =
-                group.runIntervals().isEmpty() ? group.lastRunNanos() : group.runIntervals().firstNanos();
+        long first = group.runIntervals().isEmpty()
+                ? group.lastRunNanos()
+                : group.runIntervals().firstNanos();
         if (!pings.isEmpty()) {
             return Math.min(first, pings.get(0).timeNanos());
         }
@@ -87,7 +88,9 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
         return Math.max(
                 Math.max(group.lastRunNanos(), group.failure().timeNanos()),
                 Math.max(
-                        openStarts.isEmpty() ? 0 : openStarts.get(openStarts.size() - 1).timeNanos(),
+                        openStarts.isEmpty()
+                                ? 0
+                                : openStarts.get(openStarts.size() - 1).timeNanos(),
                         pushes.isEmpty() ? 0 : pushes.get(pushes.size() - 1).timeNanos()));
     }
 
@@ -103,8 +106,10 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
         if (groupPolicy.findConditionFailure() != null) {
             return 0;
         }
-        List<Run> runs = pings().finishedRuns().isEmpty() ? group.runs().processes().runs() : pings().finishedRuns();
-        if (groupPolicy.isFailureFree() || (runs.isEmpty() && pings().openStarts().isEmpty())) {
+        List<Run> runs =
+                pings().finishedRuns().isEmpty() ? group.runs().processes().runs() : pings().finishedRuns();
+        if (groupPolicy.isFailureFree()
+                || (runs.isEmpty() && pings().openStarts().isEmpty())) {
             return group.lastRunNanos();
         }
         // The gauge keeps the time after the run has been evicted from the history.
@@ -112,8 +117,9 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
                 .filter(run -> !run.isFailure())
                 .mapToLong(Run::timeNanos)
                 .max()
-                .orElseGet(() -> TimeUnit.SECONDS.toNanos(
-                        LastSuccess.readSeconds(group, RunFamilies.SUCCESS.metricName()).orElse(0L)));
+                .orElseGet(
+                        () -> TimeUnit.SECONDS.toNanos(LastSuccess.readSeconds(group, RunFamilies.SUCCESS.metricName())
+                                .orElse(0L)));
     }
 
     /**
@@ -158,8 +164,8 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
             lastFailureNanos = run.isFailure() ? run.timeNanos() : lastFailureNanos;
         }
         for (Run run : pings().finishedRuns()) {
-            results.add(
-                    createResult(RunResult.Source.PING, run, run.timeNanos() == lastFailureNanos ? pings().output() : "", true));
+            results.add(createResult(
+                    RunResult.Source.PING, run, run.timeNanos() == lastFailureNanos ? pings().output() : "", true));
         }
         for (Run run : group.runs().processes().runs()) {
             if (!ProcessHistory.isResultPending(run, nowNanos)) {
@@ -190,7 +196,8 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
                 results.add(createPushResult(RunResult.Source.CONDITION, run.timeNanos(), failure));
             }
         }
-        long lastRecordedNanos = pushes.isEmpty() ? 0 : pushes.get(pushes.size() - 1).timeNanos();
+        long lastRecordedNanos =
+                pushes.isEmpty() ? 0 : pushes.get(pushes.size() - 1).timeNanos();
         long lastAcceptedNanos = pings().finishedRuns().isEmpty() ? group.lastRunNanos() : group.metricsPushNanos();
         FailureCause refusal = findRefusal(problem);
         if (refusal != null || problem != null || lastAcceptedNanos > lastRecordedNanos) {
@@ -201,14 +208,18 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
         }
         FailureCause conditionFailure = groupPolicy.findConditionFailure();
         if (conditionFailure != null) {
-            results.add(createPushResult(RunResult.Source.CONDITION, Math.max(lastRecordedNanos, conditionFailure.timeNanos()), conditionFailure));
+            results.add(createPushResult(
+                    RunResult.Source.CONDITION,
+                    Math.max(lastRecordedNanos, conditionFailure.timeNanos()),
+                    conditionFailure));
         } else if (problem != null && problem.kind() == Run.Kind.CONDITION_MET) {
             // The rule has changed, which also clears the earlier failures.
             results.add(createResult(RunResult.Source.CONDITION, problem, "", false));
             results.replaceAll(each -> each.source() == RunResult.Source.CONDITION && each.isFailure()
                     ? new RunResult(each.source(), key(), 0, each.timeNanos(), "", each.failure(), false)
                     : each);
-        } else if (lastAcceptedNanos > lastRecordedNanos && group.runs().processes().runs().isEmpty()) {
+        } else if (lastAcceptedNanos > lastRecordedNanos
+                && group.runs().processes().runs().isEmpty()) {
             results.add(createPushResult(RunResult.Source.CONDITION, lastAcceptedNanos, null));
         }
     }

@@ -17,7 +17,12 @@ final class GroupingHints {
 
     /** Returns the hints for a job: at most one sentence for each effect of grouping, with one check as an example. */
     static List<String> of(JobEvaluation evaluation) {
-        return Stream.of(describeDowngradedAlert(evaluation), describeClearedFailure(evaluation), describeSupersededOneOff(evaluation), describeMergedGroups(evaluation), describeMissingRunLabels(evaluation))
+        return Stream.of(
+                        describeDowngradedAlert(evaluation),
+                        describeClearedFailure(evaluation),
+                        describeSupersededOneOff(evaluation),
+                        describeMergedGroups(evaluation),
+                        describeMissingRunLabels(evaluation))
                 .flatMap(Optional::stream)
                 .toList();
     }
@@ -61,7 +66,8 @@ final class GroupingHints {
                         ExpectedRun.findMissed(List.of(check), evaluation.now()).isPresent())
                 .findFirst()
                 .map(check -> "Automatic grouping no longer expects " + formatCheckKey(check)
-                        + ", because it ran only once and new groups have run since; to monitor each host, " + RUN_LABELS_ADVICE);
+                        + ", because it ran only once and new groups have run since; to monitor each host, "
+                        + RUN_LABELS_ADVICE);
     }
 
     private static Optional<String> describeMissingRunLabels(JobEvaluation evaluation) {

@@ -43,7 +43,8 @@ public record JobAlert(
         List<Problem> problems = new ArrayList<>();
         for (CheckRuns check : evaluation.checks()) {
             GroupingKey key = check.check().key().labels();
-            evaluation.failureOf(check)
+            evaluation
+                    .failureOf(check)
                     .map(ActiveFailures.Failure::cause)
                     .ifPresent(failure -> problems.add(new Problem(
                             key,
@@ -52,7 +53,8 @@ public record JobAlert(
                             failure.cause().lowerCaseName(),
                             failure.reason(),
                             Instant.ofEpochSecond(0, failure.timeNanos()))));
-            evaluation.detectFlapping(check)
+            evaluation
+                    .detectFlapping(check)
                     .ifPresent(flaky -> problems.add(
                             new Problem(key, check, key.labels(), "flaky", flaky.reason(), evaluation.now())));
         }
@@ -91,10 +93,13 @@ public record JobAlert(
                         !label.name().equals(GroupingKey.JOB) && !label.value().isEmpty())
                 .toList();
         String reason = Utf16.truncate(problem.reason.lines().findFirst().orElse(""), REASON_LENGTH_MAX)
-                + (locationLabels.isEmpty() ? "" : " on " + Utf16.truncate(Label.format(locationLabels), REASON_LENGTH_MAX));
+                + (locationLabels.isEmpty()
+                        ? ""
+                        : " on " + Utf16.truncate(Label.format(locationLabels), REASON_LENGTH_MAX));
         List<Label> routingLabels = check.stableLabels();
         routingLabels.retainAll(problem.key.labels());
-        SortedMap<String, String> labels = AlertLabels.of(routingLabels, check.latestGroup().key(), rules, isFromLearnedInterval(problem));
+        SortedMap<String, String> labels =
+                AlertLabels.of(routingLabels, check.latestGroup().key(), rules, isFromLearnedInterval(problem));
         long id = Hash64.mix(problem.key.hash64(), problem.cause.equals(OVERDUE) ? 1 : 0);
         // Hosts under two different rules may have only the job label in common, but need distinct alert IDs.
         return new JobAlert(
@@ -102,7 +107,8 @@ public record JobAlert(
                         ? id
                         : Hash64.mix(
                                 id,
-                                Hash64.of(labels + " " + check.policy().scheduleKey().spec())),
+                                Hash64.of(labels + " "
+                                        + check.policy().scheduleKey().spec())),
                 labels,
                 problem.cause,
                 reason,

@@ -28,10 +28,11 @@ import java.util.stream.Stream;
  * Converts a {@link JobEvaluation} into the {@link Job} that the web UI, the API and the CLI show.
  *
  * @param trashed the job's groups in the trash, whose runs still appear in the timeline
- * @param canSeeAllGroups true if the client may see all the job's groups. Otherwise the job's push history is not used, because
- *     runs of hidden groups would look successful
+ * @param canSeeAllGroups true if the client may see all the job's groups. Otherwise the job's push history is not used,
+ *     because runs of hidden groups would look successful
  */
-record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, boolean canSeeAllGroups, Predicate<GroupingKey> isVisible) {
+record JobDescriber(
+        JobEvaluation evaluation, List<GroupRuns> trashed, boolean canSeeAllGroups, Predicate<GroupingKey> isVisible) {
     private static final int LISTED_MAX = 20;
     static final int CHECKS_MAX = 100;
     private static final int REPORTS_MAX = 100;
@@ -54,8 +55,9 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, boolean c
                 .map(check -> describeCheck(check, evaluation.checks().size() == 1 ? runs : buildCheckTimeline(check)))
                 .toList();
         Optional<FailureCause> failure = evaluation.latestFailure();
-        Optional<CheckRuns> worstCheck =
-                checks.stream().filter(check -> evaluation.stateOf(check) == state).findFirst();
+        Optional<CheckRuns> worstCheck = checks.stream()
+                .filter(check -> evaluation.stateOf(check) == state)
+                .findFirst();
         return new Job(
                 snapshot.name(),
                 state,
@@ -92,7 +94,8 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, boolean c
                 .filter(check -> check.check().exists())
                 .forEach(check -> ranks.put(
                         check,
-                        2 * evaluation.stateOf(check).rank() - (new StateExplanations(evaluation).hasMissedSharedSchedule(check) ? 1 : 0)));
+                        2 * evaluation.stateOf(check).rank()
+                                - (new StateExplanations(evaluation).hasMissedSharedSchedule(check) ? 1 : 0)));
         return ranks.entrySet().stream()
                 .sorted(Map.Entry.<CheckRuns, Integer>comparingByValue()
                         .thenComparingLong(
@@ -110,7 +113,10 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, boolean c
                 explanations.explainState(check),
                 canSeeAllGroups || !check.check().hasGroupWith(GroupRuns.Presence.AWAITED) ? check.lastRunNanos() : 0,
                 findCheckLastSuccess(check, () -> runs),
-                evaluation.expectedRunOf(check).or(() -> findSharedExpectedRun(check)).flatMap(this::toExpectation),
+                evaluation
+                        .expectedRunOf(check)
+                        .or(() -> findSharedExpectedRun(check))
+                        .flatMap(this::toExpectation),
                 evaluation.failureOf(check).map(ActiveFailures.Failure::cause),
                 evaluation.detectFlapping(check),
                 explanations.hasMissedSharedSchedule(check),
@@ -127,7 +133,8 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, boolean c
      */
     private Optional<Instant> findJobLastSuccess(CheckRuns worstCheck, List<PastRun> runs) {
         boolean isOnlyCheck = evaluation.checks().size() == 1;
-        boolean hasPredecessors = isOnlyCheck ? worstCheck.check().hasGroupWith(GroupRuns.Presence.AWAITED) : worstCheck.isOneOff();
+        boolean hasPredecessors =
+                isOnlyCheck ? worstCheck.check().hasGroupWith(GroupRuns.Presence.AWAITED) : worstCheck.isOneOff();
         return findCheckLastSuccess(worstCheck, () -> isOnlyCheck ? runs : buildCheckTimeline(worstCheck))
                 .or(() -> hasPredecessors ? LastSuccessFinder.findInRuns(runs) : Optional.empty());
     }
@@ -146,7 +153,10 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, boolean c
         return evaluation.expectedRuns().stream()
                 .limit(CHECKS_MAX)
                 .filter(each -> !check.policy().usesLearnedInterval()
-                        && each.latestCheck().policy().scheduleKey().equals(check.policy().scheduleKey()))
+                        && each.latestCheck()
+                                .policy()
+                                .scheduleKey()
+                                .equals(check.policy().scheduleKey()))
                 .max(Comparator.comparingLong(each -> each.due().overdue()));
     }
 
@@ -229,7 +239,8 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, boolean c
 
     private List<PastRun> buildJobTimeline(List<CheckRuns> checks, Optional<Job.Expectation> next) {
         boolean hasSeveralExpected = evaluation.expectedRuns().size() > 1;
-        List<PastRun> runs = new RunTimeline(checks, evaluation.snapshot().history().filter(any -> canSeeAllGroups), next, evaluation.now())
+        List<PastRun> runs = new RunTimeline(
+                        checks, evaluation.snapshot().history().filter(any -> canSeeAllGroups), next, evaluation.now())
                 .buildForJob(hasSeveralExpected);
         return hasSeveralExpected ? MissedRuns.markMissed(runs, evaluation) : runs;
     }
@@ -239,28 +250,35 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, boolean c
      * runs.
      */
     private List<PastRun> buildCheckTimeline(CheckRuns check) {
-        Optional<ExpectedRun> expected = evaluation.expectedRunOf(check)
+        Optional<ExpectedRun> expected = evaluation
+                .expectedRunOf(check)
                 .filter(run -> run.checks().size() == 1 || !check.isOneOff())
                 .flatMap(run -> run.checks().size() > 1 && check.policy().hasSharedSchedule()
                         ? ExpectedRun.fromDeclaredSchedule(List.of(check), true)
                         : Optional.of(run));
         return new RunTimeline(
-                        List.of(check), RunTimeline.pushHistoryOf(check), expected.flatMap(this::toExpectation), evaluation.now())
+                        List.of(check),
+                        RunTimeline.pushHistoryOf(check),
+                        expected.flatMap(this::toExpectation),
+                        evaluation.now())
                 .buildForCheck();
     }
 
     private Job.OverdueChecks summarizeOverdueChecks() {
         // If a job has only one check, the check need not be listed.
         Predicate<ExpectedRun> isOneOfSeveral = each -> each.isPerCheck()
-                && (evaluation.checks().size() > 1 || each.latestCheck().policy().eachGroup());
+                && (evaluation.checks().size() > 1
+                        || each.latestCheck().policy().eachGroup());
         List<Job.OverdueCheck> overdue = evaluation.missedRuns().stream()
                 .filter(isOneOfSeveral)
                 .map(each -> new Job.OverdueCheck(
-                        each.latestCheck().check().key().labels(), each.latestCheck().lastRunNanos()))
+                        each.latestCheck().check().key().labels(),
+                        each.latestCheck().lastRunNanos()))
                 .sorted(Comparator.comparingLong(Job.OverdueCheck::lastRunNanos).thenComparing(Job.OverdueCheck::key))
                 .toList();
         RelevantGroupSelector.Counts counts = evaluation.snapshot().counts();
-        int evaluatedCount = evaluation.expectedRuns().stream().noneMatch(isOneOfSeveral) ? 0 : evaluation.expectedCheckCount();
+        int evaluatedCount =
+                evaluation.expectedRuns().stream().noneMatch(isOneOfSeveral) ? 0 : evaluation.expectedCheckCount();
         return new Job.OverdueChecks(
                 overdue.isEmpty() ? 0 : overdue.size() + counts.omittedOverdue(),
                 evaluatedCount,

@@ -30,8 +30,8 @@ final class JobEvaluation {
         this.activeFailures = new ActiveFailures(checks);
         checks.forEach(check -> activeFailures.findFailure(check).ifPresent(failure -> failures.put(check, failure)));
         this.expectedRuns = ExpectedRun.findAll(checks, snapshot, now, /* isWholeJob= */ true);
-        expectedRuns.forEach(
-                expectedRun -> expectedRun.checks().forEach(check -> expectedRunByCheck.putIfAbsent(check, expectedRun)));
+        expectedRuns.forEach(expectedRun ->
+                expectedRun.checks().forEach(check -> expectedRunByCheck.putIfAbsent(check, expectedRun)));
     }
 
     /**
@@ -42,14 +42,18 @@ final class JobEvaluation {
         Map<List<Label>, Check> latestByPipeline = new HashMap<>();
         checks.stream()
                 .filter(each -> checks.size() > 1 && each.check().pingSettings().isPresent())
-                .sorted(Comparator.comparingLong(each -> each.check().latestGroup().lastActivityNanos()))
-                .forEach(each -> each.ciPipelineLabels().ifPresent(labels -> latestByPipeline.put(labels, each.check())));
+                .sorted(Comparator.comparingLong(
+                        each -> each.check().latestGroup().lastActivityNanos()))
+                .forEach(each ->
+                        each.ciPipelineLabels().ifPresent(labels -> latestByPipeline.put(labels, each.check())));
         checks.replaceAll(each -> latestByPipeline.isEmpty()
                 ? each
                 : each.ciPipelineLabels()
                         .map(latestByPipeline::get)
-                        .filter(latestBuild ->
-                                !latestBuild.policy().scheduleKey().equals(each.policy().scheduleKey()))
+                        .filter(latestBuild -> !latestBuild
+                                .policy()
+                                .scheduleKey()
+                                .equals(each.policy().scheduleKey()))
                         .map(latestBuild -> each.withPolicy(latestBuild.policy(), latestBuild.pingSettings()))
                         .orElse(each));
     }
@@ -65,7 +69,11 @@ final class JobEvaluation {
         boolean canBeEvaluated = check.policy().usesLearnedInterval()
                 ? expectedRun.isPresent() || snapshot.learnedDueTime().isPresent()
                 : check.policy().schedule().isEmpty()
-                        || expectedRun.map(ExpectedRun::latestCheck).orElse(check).lastRunNanos() != 0;
+                        || expectedRun
+                                        .map(ExpectedRun::latestCheck)
+                                        .orElse(check)
+                                        .lastRunNanos()
+                                != 0;
         return canBeEvaluated ? Job.State.OK : Job.State.NEW;
     }
 
@@ -102,7 +110,8 @@ final class JobEvaluation {
                         .map(ActiveFailures.Failure::cause)
                         .anyMatch(failure -> (failure.cause() == FailureCause.Cause.UNFINISHED
                                         || failure.cause() == FailureCause.Cause.REFUSED)
-                                && failure.timeNanos() >= expectedRun.latestCheck().lastRunNanos());
+                                && failure.timeNanos()
+                                        >= expectedRun.latestCheck().lastRunNanos());
     }
 
     /** Returns the overdue runs that no failure explains. */
@@ -135,8 +144,8 @@ final class JobEvaluation {
     /**
      * Returns the time of the job's last run, or 0 if it has never run.
      *
-     * @param canSeeAllGroups true if the client may see all the job's groups. Otherwise placeholder checks are ignored, because
-     *     their last run may come from a hidden group
+     * @param canSeeAllGroups true if the client may see all the job's groups. Otherwise placeholder checks are ignored,
+     *     because their last run may come from a hidden group
      */
     long lastRunNanos(boolean canSeeAllGroups) {
         return checks.stream()

@@ -51,7 +51,8 @@ public final class JobEvaluator {
 
     /** Returns the named job with its checks, or empty if the job does not exist. */
     public Optional<Job> findJob(String name) {
-        return findJob(name, RelevantGroupSelector.LATEST_MAX, (position, checkKey) -> position < JobDescriber.CHECKS_MAX);
+        return findJob(
+                name, RelevantGroupSelector.LATEST_MAX, (position, checkKey) -> position < JobDescriber.CHECKS_MAX);
     }
 
     /**
@@ -86,13 +87,15 @@ public final class JobEvaluator {
     /** Returns when a group should have run, if its check is evaluated separately and is overdue. */
     public Optional<Instant> findMissedRunTime(Group group) {
         return evaluate(group.key().job()).missedRuns().stream()
-                .filter(each ->
-                        each.isPerCheck() && each.latestCheck().check().latestGroup().key().equals(group.key()))
+                .filter(each -> each.isPerCheck()
+                        && each.latestCheck().check().latestGroup().key().equals(group.key()))
                 .map(each -> each.due().expectedAt())
                 .findAny();
     }
 
-    /** Returns the keys of all stored groups that are failing. Faster than calling {@link #findFailure} for every group. */
+    /**
+     * Returns the keys of all stored groups that are failing. Faster than calling {@link #findFailure} for every group.
+     */
     public Set<GroupingKey> findFailingGroupKeys() {
         Set<GroupingKey> keys = new HashSet<>();
         reader.forEachPossiblyFailing(group -> findFailure(group).ifPresent(any -> keys.add(group.key())));
@@ -106,17 +109,19 @@ public final class JobEvaluator {
 
     private JobDescriber newDescriber(JobEvaluation evaluation) {
         String job = evaluation.snapshot().name();
-        return new JobDescriber(evaluation, reader.findTrashedGroups(job), reader.canSeeAllGroupsOf(job), reader::isVisible);
+        return new JobDescriber(
+                evaluation, reader.findTrashedGroups(job), reader.canSeeAllGroupsOf(job), reader::isVisible);
     }
 
     JobEvaluation evaluate(String job) {
         if (largestEvaluation != null && largestEvaluation.snapshot().name().equals(job)) {
             return largestEvaluation;
         }
-        JobEvaluation evaluation =
-                new JobEvaluation(reader.read(job, RelevantGroupSelector.LATEST_MAX, /* withAllTombstones= */ false), now);
+        JobEvaluation evaluation = new JobEvaluation(
+                reader.read(job, RelevantGroupSelector.LATEST_MAX, /* withAllTombstones= */ false), now);
         if (largestEvaluation == null
-                || evaluation.snapshot().counts().storedGroups() > largestEvaluation.snapshot().counts().storedGroups()) {
+                || evaluation.snapshot().counts().storedGroups()
+                        > largestEvaluation.snapshot().counts().storedGroups()) {
             largestEvaluation = evaluation;
         }
         return evaluation;

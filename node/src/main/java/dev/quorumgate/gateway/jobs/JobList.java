@@ -114,8 +114,10 @@ public final class JobList {
         return first.toSortedList();
     }
 
-    private static void forEachJob(JobEvaluator evaluator, Predicate<String> nameFilter, BiConsumer<Job.State, SortKey> action) {
-        evaluator.reader()
+    private static void forEachJob(
+            JobEvaluator evaluator, Predicate<String> nameFilter, BiConsumer<Job.State, SortKey> action) {
+        evaluator
+                .reader()
                 .scanJobs(
                         /* onlyProblems= */ false, (job, fastPathState, lastRunNanos) -> {
                             if (!nameFilter.test(job)) {
@@ -123,20 +125,22 @@ public final class JobList {
                             }
                             if (fastPathState != null) {
                                 action.accept(
-                                        fastPathState, new SortKey(job, fastPathState.rank(), lastRunNanos, lastRunNanos));
+                                        fastPathState,
+                                        new SortKey(job, fastPathState.rank(), lastRunNanos, lastRunNanos));
                                 return;
                             }
                             JobEvaluation evaluation = evaluator.evaluate(job);
                             if (evaluation.jobExists()) {
                                 Job.State state = evaluation.state();
-                                long lastRun =
-                                        evaluation.lastRunNanos(evaluator.reader().canSeeAllGroupsOf(job));
+                                long lastRun = evaluation.lastRunNanos(
+                                        evaluator.reader().canSeeAllGroupsOf(job));
                                 action.accept(
                                         state,
                                         new SortKey(
                                                 job,
                                                 state.rank(),
-                                                evaluation.latestFailure()
+                                                evaluation
+                                                        .latestFailure()
                                                         .map(FailureCause::timeNanos)
                                                         .orElse(lastRun),
                                                 lastRun));

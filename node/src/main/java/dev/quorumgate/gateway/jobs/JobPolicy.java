@@ -23,8 +23,8 @@ record JobPolicy(
         boolean eachGroup,
         Optional<Schedule> schedule,
         Duration interval) {
-    static final JobPolicy NONE =
-            new JobPolicy(ScheduleKey.LEARNED, JobSettings.NONE, JobSettings.NONE, false, Optional.empty(), Duration.ZERO);
+    static final JobPolicy NONE = new JobPolicy(
+            ScheduleKey.LEARNED, JobSettings.NONE, JobSettings.NONE, false, Optional.empty(), Duration.ZERO);
 
     /**
      * Identifies a schedule and the rule that sets it. Checks with equal keys can satisfy each other's schedule.
@@ -36,7 +36,8 @@ record JobPolicy(
         static final ScheduleKey LEARNED = new ScheduleKey(Optional.empty(), Optional.empty(), 0);
     }
 
-    static JobPolicy of(ScheduleKey scheduleKey, JobSettings ruleSettings, JobSettings pingSettings, boolean eachGroup) {
+    static JobPolicy of(
+            ScheduleKey scheduleKey, JobSettings ruleSettings, JobSettings pingSettings, boolean eachGroup) {
         Optional<Schedule> schedule = scheduleKey.spec().flatMap(Schedule::of);
         return new JobPolicy(
                 scheduleKey,
@@ -52,7 +53,9 @@ record JobPolicy(
     }
 
     Job.Origin scheduleOrigin() {
-        return scheduleKey.ruleNumber.isPresent() ? Job.Origin.RULE : scheduleKey.spec.isPresent() ? Job.Origin.PING : Job.Origin.HISTORY;
+        return scheduleKey.ruleNumber.isPresent()
+                ? Job.Origin.RULE
+                : scheduleKey.spec.isPresent() ? Job.Origin.PING : Job.Origin.HISTORY;
     }
 
     boolean usesLearnedInterval() {
@@ -64,7 +67,9 @@ record JobPolicy(
      * not relax a rule.
      */
     Optional<Duration> grace() {
-        return ruleSettings.grace().isPresent() || scheduleKey.ruleNumber.isPresent() ? ruleSettings.grace() : pingSettings.grace();
+        return ruleSettings.grace().isPresent() || scheduleKey.ruleNumber.isPresent()
+                ? ruleSettings.grace()
+                : pingSettings.grace();
     }
 
     Optional<Job.Origin> graceOrigin() {
@@ -89,8 +94,8 @@ record JobPolicy(
     }
 
     /**
-     * Returns the build number in a grouping key (see {@link KeyPatterns#extractBuildNumber}), or an empty string without
-     * automatic grouping.
+     * Returns the build number in a grouping key (see {@link KeyPatterns#extractBuildNumber}), or an empty string
+     * without automatic grouping.
      */
     String buildNumberOf(GroupingKey key) {
         return usesAutomaticGrouping() ? KeyPatterns.extractBuildNumber(key) : "";

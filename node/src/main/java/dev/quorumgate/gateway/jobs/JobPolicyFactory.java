@@ -86,7 +86,8 @@ final class JobPolicyFactory {
                 findRuleSetting(key, Rule::runLabels));
         boolean eachGroup = findRuleSetting(key, Rule::eachGroup).orElse(false);
         return policies.computeIfAbsent(
-                List.of(ruleIndex, ruleSettings, pingSettings, eachGroup), any -> JobPolicy.of(scheduleKey, ruleSettings, pingSettings, eachGroup));
+                List.of(ruleIndex, ruleSettings, pingSettings, eachGroup),
+                any -> JobPolicy.of(scheduleKey, ruleSettings, pingSettings, eachGroup));
     }
 
     /** A rule that names a job exactly, and so expects the job to run even if it has no groups. */

@@ -48,15 +48,18 @@ public record JobProblems(
         TopK<FailureCause> failing = new TopK<>(
                 Comparator.comparingLong(FailureCause::timeNanos).reversed().thenComparing(FailureCause::key),
                 JOBS_MAX);
-        evaluator.reader()
+        evaluator
+                .reader()
                 .scanJobs(
                         /* onlyProblems= */ true, (job, fastPathState, lastRunNanos) -> {
-                            JobEvaluation evaluation =
-                                    fastPathState == null || fastPathState == Job.State.OVERDUE ? evaluator.evaluate(job) : null;
+                            JobEvaluation evaluation = fastPathState == null || fastPathState == Job.State.OVERDUE
+                                    ? evaluator.evaluate(job)
+                                    : null;
                             if (evaluation != null && evaluation.jobExists()) {
                                 evaluation.latestFailure().ifPresent(failing::offer);
                                 JobAlert.of(evaluation).forEach(alerts::offer);
-                                evaluation.nextExpectedRun()
+                                evaluation
+                                        .nextExpectedRun()
                                         .map(ExpectedRun::due)
                                         .filter(due -> due.isOverdue(now))
                                         .ifPresent(due ->

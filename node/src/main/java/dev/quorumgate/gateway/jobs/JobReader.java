@@ -72,7 +72,8 @@ final class JobReader {
         static LearnedDueTimes of(Leaf<String, PushHistory> leaf) {
             return new LearnedDueTimes(IntStream.range(0, leaf.size())
                     .mapToObj(leaf::value)
-                    .map(history -> LearnedSchedule.of(history).map(schedule -> schedule.nextDueTime(history.lastPushSeconds())))
+                    .map(history -> LearnedSchedule.of(history)
+                            .map(schedule -> schedule.nextDueTime(history.lastPushSeconds())))
                     .toList());
         }
     }
@@ -137,12 +138,15 @@ final class JobReader {
         unvisited.forEach(job -> visitor.visit(job, null, 0));
     }
 
-    private void visitScannedJob(@Nullable JobStateFastPath fastPath, Map<String, Boolean> slowPathJobs, Visitor visitor) {
+    private void visitScannedJob(
+            @Nullable JobStateFastPath fastPath, Map<String, Boolean> slowPathJobs, Visitor visitor) {
         if (fastPath != null) {
             String job = fastPath.job();
             visitor.visit(
                     job,
-                    slowPathJobs.remove(job) == null ? fastPath.tryEvaluate(policies.findRulesExpecting(job), learnedDueLookup, now) : null,
+                    slowPathJobs.remove(job) == null
+                            ? fastPath.tryEvaluate(policies.findRulesExpecting(job), learnedDueLookup, now)
+                            : null,
                     fastPath.lastRunNanos());
         }
     }
@@ -150,7 +154,8 @@ final class JobReader {
     private List<String> findJobsOverdueByHistory() {
         List<String> jobs = new ArrayList<>();
         for (Leaf<String, PushHistory> leaf : view.history().jobs()) {
-            List<Optional<DueTime>> dueTimes = leaf.computeIfAbsent(LearnedDueTimes.class, LearnedDueTimes::of).dueTimes;
+            List<Optional<DueTime>> dueTimes =
+                    leaf.computeIfAbsent(LearnedDueTimes.class, LearnedDueTimes::of).dueTimes;
             for (int i = 0; i < dueTimes.size(); i++) {
                 if (dueTimes.get(i).isPresent() && dueTimes.get(i).get().isOverdue(now)) {
                     jobs.add(leaf.key(i));
@@ -170,7 +175,8 @@ final class JobReader {
                 view.history().tombstones().byKey(),
                 (group, groupPolicy) -> jobs.merge(
                         group.key().job(),
-                        !groupPolicy.isFailureFree() || groupPolicy.jobPolicy().schedule().isPresent(),
+                        !groupPolicy.isFailureFree()
+                                || groupPolicy.jobPolicy().schedule().isPresent(),
                         Boolean::logicalOr));
         view.history().refusedGroups().byKey().forEachEntry((key, entry) -> jobs.put(key.job(), true));
         if (view.history().runCounters().settingsBytes() > 0) {
@@ -189,7 +195,9 @@ final class JobReader {
         CheckKeyResolver runLabels = new CheckKeyResolver(groups);
         Optional<Job.DeclaredSettings> jobSettings = findJobWideSettings(job);
         List<Check> checks = new ArrayList<>();
-        runLabels.groupByCheckKey(groups).forEach((checkKey, members) -> checks.add(Check.of(checkKey, members, jobSettings, policies)));
+        runLabels
+                .groupByCheckKey(groups)
+                .forEach((checkKey, members) -> checks.add(Check.of(checkKey, members, jobSettings, policies)));
         checks.sort(Comparator.comparing(check -> check.key().labels()));
         checks.addAll(createPlaceholderChecks(job, checks));
         return buildSnapshot(
@@ -234,7 +242,10 @@ final class JobReader {
             forEachGroup(view.history().tombstones().byKey(), job, action);
             findRefusedGroups(job).forEach(each -> action.accept(each.group(), each.groupPolicy()));
         });
-        forEachGroup(view.byKey(), job, (group, groupPolicy) -> selector.offer(group, GroupRuns.Presence.STORED, groupPolicy));
+        forEachGroup(
+                view.byKey(),
+                job,
+                (group, groupPolicy) -> selector.offer(group, GroupRuns.Presence.STORED, groupPolicy));
         forEachGroup(view.history().tombstones().byKey(), job, (group, groupPolicy) -> {
             GroupRuns tombstone = new GroupRuns(
                     group, group.isExpired() ? GroupRuns.Presence.EXPIRED : GroupRuns.Presence.DELETED, groupPolicy);
@@ -265,7 +276,9 @@ final class JobReader {
 
     private Optional<GroupRuns> toRefusedGroupRuns(RefusedGroups.Entry entry) {
         Group group = Placeholders.forRefusedGroup(entry);
-        return entry.isExpired(nowNanos) ? Optional.empty() : Optional.of(toGroupRuns(group, GroupRuns.Presence.NEVER_STORED));
+        return entry.isExpired(nowNanos)
+                ? Optional.empty()
+                : Optional.of(toGroupRuns(group, GroupRuns.Presence.NEVER_STORED));
     }
 
     /**
@@ -284,8 +297,8 @@ final class JobReader {
                 .flatMap(check -> check.groups().stream())
                 .map(GroupRuns::key)
                 .toList();
-        long jobLastRunNanos =
-                TimeUnit.SECONDS.toNanos(pushHistoryOf(job).map(PushHistory::lastPushSeconds).orElse(0L));
+        long jobLastRunNanos = TimeUnit.SECONDS.toNanos(
+                pushHistoryOf(job).map(PushHistory::lastPushSeconds).orElse(0L));
         List<Check> placeholders = new ArrayList<>();
         for (JobPolicyFactory.ExpectedJobRule rule : expectingRules) {
             if (keys.stream().noneMatch(rule.selector()::matches)) {
@@ -296,11 +309,18 @@ final class JobReader {
                                 .mapToLong(each -> each.group().lastRunNanos())
                                 .max()
                                 .orElse(0);
-                placeholders.add(createPlaceholderCheck(rule.selector().commonKey(), rule.policy(), Optional.empty(), last));
+                placeholders.add(
+                        createPlaceholderCheck(rule.selector().commonKey(), rule.policy(), Optional.empty(), last));
             }
         }
-        if (keys.isEmpty() && checks.stream().allMatch(check -> check.pingSettings().isPresent())) {
-            pingSettings.map(settings -> createPlaceholderCheck(settings.key(), policies.policyOf(settings.key(), settings.settings()), pingSettings, jobLastRunNanos))
+        if (keys.isEmpty()
+                && checks.stream().allMatch(check -> check.pingSettings().isPresent())) {
+            pingSettings
+                    .map(settings -> createPlaceholderCheck(
+                            settings.key(),
+                            policies.policyOf(settings.key(), settings.settings()),
+                            pingSettings,
+                            jobLastRunNanos))
                     .filter(check -> check.policy().scheduleOrigin() == Job.Origin.PING)
                     .ifPresent(placeholders::add);
         }
@@ -308,9 +328,14 @@ final class JobReader {
         return placeholders;
     }
 
-    private Check createPlaceholderCheck(GroupingKey key, JobPolicy policy, Optional<Job.DeclaredSettings> pingSettings, long lastRunNanos) {
+    private Check createPlaceholderCheck(
+            GroupingKey key, JobPolicy policy, Optional<Job.DeclaredSettings> pingSettings, long lastRunNanos) {
         Group group = Placeholders.forExpectedGroup(key, lastRunNanos);
-        return new Check(CheckKey.of(key, policy), policy, pingSettings, List.of(toGroupRuns(group, GroupRuns.Presence.AWAITED)));
+        return new Check(
+                CheckKey.of(key, policy),
+                policy,
+                pingSettings,
+                List.of(toGroupRuns(group, GroupRuns.Presence.AWAITED)));
     }
 
     /** Returns the groups of a job that are only in the trash. */
@@ -339,7 +364,8 @@ final class JobReader {
         CheckKeyResolver runLabels = new CheckKeyResolver(sample);
         Set<GroupingKey> keys = new TreeSet<>();
         BiConsumer<Group, GroupPolicy> collector = (group, groupPolicy) -> {
-            if (checkKey.isEmpty() || runLabels.resolve(group.key(), groupPolicy).matchesId(checkKey.get(), group.key())) {
+            if (checkKey.isEmpty()
+                    || runLabels.resolve(group.key(), groupPolicy).matchesId(checkKey.get(), group.key())) {
                 keys.add(group.key());
             }
         };
@@ -380,7 +406,8 @@ final class JobReader {
         }
     }
 
-    private void forEachGroup(SortedTree<GroupingKey, Group> groups, String job, BiConsumer<Group, GroupPolicy> action) {
+    private void forEachGroup(
+            SortedTree<GroupingKey, Group> groups, String job, BiConsumer<Group, GroupPolicy> action) {
         if (groups.isEmpty()) {
             return;
         }
@@ -404,7 +431,8 @@ final class JobReader {
     private Optional<Job.DeclaredSettings> findJobWideSettings(String job) {
         return runCountersOf(job)
                 .jobWideSettings()
-                .map(settings -> new Job.DeclaredSettings(settings.settings(), settings.key(), settings.source(), settings.sinceNanos()));
+                .map(settings -> new Job.DeclaredSettings(
+                        settings.settings(), settings.key(), settings.source(), settings.sinceNanos()));
     }
 
     private JobRunCounters runCountersOf(String job) {
@@ -420,7 +448,10 @@ final class JobReader {
         boolean hasLapsed = pushes == null
                 || (pushes.lastPushSeconds() - pushes.firstPushSeconds() < SINGLE_RUN_SECONDS
                         && now.getEpochSecond() - pushes.lastPushSeconds() > SINGLE_RUN_SECONDS);
-        return hasLapsed ? Optional.empty() : histories.elementAtCursor(leaf -> leaf.computeIfAbsent(LearnedDueTimes.class, LearnedDueTimes::of).dueTimes);
+        return hasLapsed
+                ? Optional.empty()
+                : histories.elementAtCursor(
+                        leaf -> leaf.computeIfAbsent(LearnedDueTimes.class, LearnedDueTimes::of).dueTimes);
     }
 
     boolean isVisible(GroupingKey key) {

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
  *
  * @param checks the job's checks; for a large job, only those that can affect its state (see
  *     {@link RelevantGroupSelector})
- * @param learnedSchedule the schedule learned from the push history; lazy, because it is slow to compute and many jobs do not
- *     need it
+ * @param learnedSchedule the schedule learned from the push history; lazy, because it is slow to compute and many jobs
+ *     do not need it
  * @param learnedDueTime when the next run is due according to the learned schedule
  */
 record JobSnapshot(

@@ -62,10 +62,14 @@ final class JobStateFastPath {
             lastRunNanos = Math.max(lastRunNanos, group.lastRunNanos());
             settingsChangedNanos = group.runs().pingSettings().isEmpty()
                     ? settingsChangedNanos
-                    : Math.max(settingsChangedNanos, group.runs().pingSettings().get().sinceNanos());
+                    : Math.max(
+                            settingsChangedNanos,
+                            group.runs().pingSettings().get().sinceNanos());
             mayBeRunning |= group.hasExports() || group.isExpired();
             areOneOffs = areOneOffs && isOneOffInSameScope(group);
-            mayHaveOverdueGroup = mayHaveOverdueGroup || (nextPolicy.checkKeyHash() == 0 && prefilter.mayBeOverdueIndividually(group, nextPolicy.jobPolicy()));
+            mayHaveOverdueGroup = mayHaveOverdueGroup
+                    || (nextPolicy.checkKeyHash() == 0
+                            && prefilter.mayBeOverdueIndividually(group, nextPolicy.jobPolicy()));
         }
     }
 
@@ -74,12 +78,15 @@ final class JobStateFastPath {
         scope = KeyPatterns.teamAndEnvironmentLabels(group.key());
         return !mayBeRunning
                 && (groupCount == 1 || scope.equals(previous))
-                && !GroupRuns.mayHaveMultipleRuns(group, groupPolicy.jobPolicy().interval().toNanos() / 2);
+                && !GroupRuns.mayHaveMultipleRuns(
+                        group, groupPolicy.jobPolicy().interval().toNanos() / 2);
     }
 
     /** Returns the job's state, or null if a full {@link JobEvaluation} is needed. */
     Job.@Nullable State tryEvaluate(
-            List<JobPolicyFactory.ExpectedJobRule> expectingRules, Function<String, Optional<DueTime>> learnedDue, Instant now) {
+            List<JobPolicyFactory.ExpectedJobRule> expectingRules,
+            Function<String, Optional<DueTime>> learnedDue,
+            Instant now) {
         JobPolicy policy = groupPolicy.jobPolicy();
         for (JobPolicyFactory.ExpectedJobRule rule : expectingRules) {
             isEligible &= rule.policy().scheduleKey().equals(policy.scheduleKey());
@@ -94,8 +101,10 @@ final class JobStateFastPath {
         if (learned.isPresent()
                 ? learned.get().withGrace(policy.grace()).isOverdue(now)
                 : prefilter.mayBeOverdue(lastRunNanos, policy)) {
-            boolean isScheduleNew =
-                    Math.max(settingsChangedNanos, TimeUnit.SECONDS.toNanos(policy.scheduleKey().appliedAtSeconds())) > lastRunNanos;
+            boolean isScheduleNew = Math.max(
+                            settingsChangedNanos,
+                            TimeUnit.SECONDS.toNanos(policy.scheduleKey().appliedAtSeconds()))
+                    > lastRunNanos;
             return mayBeRunning || isScheduleNew ? null : Job.State.OVERDUE;
         }
         return mayHaveOverdueGroup && groupCount > 1 && !areOneOffs ? null : Job.State.OK;

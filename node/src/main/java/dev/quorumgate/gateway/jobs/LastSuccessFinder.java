@@ -20,7 +20,12 @@ final class LastSuccessFinder {
      */
     static Optional<Instant> findForCheck(CheckRuns check, Supplier<List<PastRun>> runs) {
         Stream<Long> groupSuccessTimes = check.check().groups().stream().map(GroupRuns::lastSuccessNanos);
-        if (check.isFailureFree() || check.check().latestGroup().groupPolicy().lastSuccessSeconds().isPresent()) {
+        if (check.isFailureFree()
+                || check.check()
+                        .latestGroup()
+                        .groupPolicy()
+                        .lastSuccessSeconds()
+                        .isPresent()) {
             return latestInstant(groupSuccessTimes);
         }
         List<RunResult> pings = check.results().stream()
@@ -32,7 +37,8 @@ final class LastSuccessFinder {
         }
         // Neither a push nor a successful shard within a failed run is a success.
         return latestInstant(pingedRuns.stream().filter(run -> !run.isFailure()).map(RunResult::timeNanos))
-                .or(() -> latestInstant(groupSuccessTimes.filter(nanos -> nanos < pings.get(0).startOrEndNanos())));
+                .or(() -> latestInstant(
+                        groupSuccessTimes.filter(nanos -> nanos < pings.get(0).startOrEndNanos())));
     }
 
     private static Optional<Instant> latestInstant(Stream<Long> times) {

@@ -20,7 +20,9 @@ final class MissedRuns {
 
     static List<PastRun> markMissed(List<PastRun> runs, JobEvaluation evaluation) {
         List<MissedPeriod> periods = new ArrayList<>();
-        evaluation.expectedRuns().stream().filter(ExpectedRun::isPerCheck).forEach(each -> addMissedPeriods(each, evaluation.now(), periods));
+        evaluation.expectedRuns().stream()
+                .filter(ExpectedRun::isPerCheck)
+                .forEach(each -> addMissedPeriods(each, evaluation.now(), periods));
         int checkCount = evaluation.expectedCheckCount();
         return runs.stream()
                 .map(run -> {

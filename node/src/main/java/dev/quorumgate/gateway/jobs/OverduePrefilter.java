@@ -41,7 +41,9 @@ final class OverduePrefilter {
         boolean isRegular = longestGapSeconds > 0
                 && 2 * TimeUnit.NANOSECONDS.toSeconds(lastNanos - firstNanos) >= (2 * GAPS_MIN - 1) * longestGapSeconds;
         return isRegular || eachGroup
-                ? TimeUnit.NANOSECONDS.toSeconds(lastNanos) + longestGapSeconds + DueTime.toleranceFor(longestGapSeconds)
+                ? TimeUnit.NANOSECONDS.toSeconds(lastNanos)
+                        + longestGapSeconds
+                        + DueTime.toleranceFor(longestGapSeconds)
                 : Long.MAX_VALUE;
     }
 
@@ -74,7 +76,11 @@ final class OverduePrefilter {
         long lastRunSeconds = TimeUnit.NANOSECONDS.toSeconds(lastRunNanos);
         LastRunBounds bounds = boundsByPolicy.computeIfAbsent(policy, any -> new LastRunBounds());
         if (lastRunSeconds > bounds.overdueUpTo && lastRunSeconds < bounds.onTimeFrom) {
-            if (policy.schedule().get().nextDueTime(lastRunSeconds).withGrace(policy.grace()).isOverdue(now)) {
+            if (policy.schedule()
+                    .get()
+                    .nextDueTime(lastRunSeconds)
+                    .withGrace(policy.grace())
+                    .isOverdue(now)) {
                 bounds.overdueUpTo = lastRunSeconds;
             } else {
                 bounds.onTimeFrom = lastRunSeconds;

@@ -122,11 +122,12 @@ final class RelevantGroupSelector {
      *
      * @param forEachGroup iterates over all the job's groups, in case a second pass is needed
      */
-    RelevantGroupSelector(OverduePrefilter prefilter, int checksMax, Consumer<BiConsumer<Group, GroupPolicy>> forEachGroup) {
+    RelevantGroupSelector(
+            OverduePrefilter prefilter, int checksMax, Consumer<BiConsumer<Group, GroupPolicy>> forEachGroup) {
         this.checkKeyHashes = new UniqueHashFinder(hashes -> forEachGroup.accept((group, groupPolicy) ->
                 hashes.accept(groupPolicy.checkKeyHash() == 0 ? group.key().hash64() : groupPolicy.checkKeyHash())));
-        this.scopeHashes = new UniqueHashFinder(hashes -> forEachGroup.accept(
-                (group, groupPolicy) -> hashes.accept(KeyPatterns.teamAndEnvironmentLabels(group.key()).hashCode())));
+        this.scopeHashes = new UniqueHashFinder(hashes -> forEachGroup.accept((group, groupPolicy) ->
+                hashes.accept(KeyPatterns.teamAndEnvironmentLabels(group.key()).hashCode())));
         this.checksMax = checksMax;
         this.prefilter = prefilter;
     }
@@ -154,7 +155,8 @@ final class RelevantGroupSelector {
         bucket.count++;
         bucket.areSingleRuns &= presence == GroupRuns.Presence.STORED && isSingleRun(group);
         if (group.lastRunNanos() >= bucket.droppedBeforeNanos) {
-            bucket.latest.add(new GroupRuns(group, presence, bucketKey.groupPolicy.checkKeyHash() == 0 ? groupPolicy : bucketKey.groupPolicy));
+            bucket.latest.add(new GroupRuns(
+                    group, presence, bucketKey.groupPolicy.checkKeyHash() == 0 ? groupPolicy : bucketKey.groupPolicy));
             if (bucket.latest.size() >= 10 * bucket.capacity()) {
                 bucket.trimToCapacity();
             }
@@ -174,8 +176,9 @@ final class RelevantGroupSelector {
             return cached;
         }
         BucketKey bucketKey = bucketKeyOf(group, groupPolicy);
-        Bucket bucket =
-                previousBucket != null && previousBucket.bucketKey.equals(bucketKey) ? previousBucket : buckets.computeIfAbsent(bucketKey, Bucket::new);
+        Bucket bucket = previousBucket != null && previousBucket.bucketKey.equals(bucketKey)
+                ? previousBucket
+                : buckets.computeIfAbsent(bucketKey, Bucket::new);
         previousBucket = bucket;
         if (bucketKey.groupPolicy.checkKeyHash() != 0) {
             bucketsByCheckKey.put(groupPolicy.checkKeyHash(), bucket);
@@ -188,7 +191,8 @@ final class RelevantGroupSelector {
      * is treated as having no wildcard, and the only group of a team or environment as a recurring check.
      */
     private BucketKey bucketKeyOf(Group group, GroupPolicy groupPolicy) {
-        if (groupPolicy.checkKeyHash() != 0 && !(hasManyBuckets() && checkKeyHashes.isUnique(groupPolicy.checkKeyHash()))) {
+        if (groupPolicy.checkKeyHash() != 0
+                && !(hasManyBuckets() && checkKeyHashes.isUnique(groupPolicy.checkKeyHash()))) {
             return new BucketKey(groupPolicy, List.of(), /* isOneOff= */ false);
         }
         JobPolicy policy = groupPolicy.jobPolicy();
@@ -211,7 +215,8 @@ final class RelevantGroupSelector {
     /** Appends the selected groups to {@code groups}, with equal policies adjacent, and returns the counts. */
     Counts collectInto(List<GroupRuns> groups) {
         groups.addAll(kept);
-        Set<Long> keptCheckKeys = kept.stream().map(each -> each.groupPolicy().checkKeyHash()).collect(Collectors.toSet());
+        Set<Long> keptCheckKeys =
+                kept.stream().map(each -> each.groupPolicy().checkKeyHash()).collect(Collectors.toSet());
         int omittedChecks = 0;
         int omittedOverdue = 0;
         for (Bucket bucket : buckets.values()) {

@@ -33,7 +33,9 @@ import org.slf4j.LoggerFactory;
  * about check keys, so their definition can change in any release.
  */
 public record RunPruner(
-        Supplier<StateView> latestView, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier isLeader) {
+        Supplier<StateView> latestView,
+        Function<Command, CompletableFuture<Outcome>> append,
+        BooleanSupplier isLeader) {
     public static final long INTERVAL_MILLIS = 60_000;
 
     /** The minimum number of removable tombstones that justifies a Raft log entry. */
@@ -61,7 +63,8 @@ public record RunPruner(
         JobReader reader = new JobReader(view, Permissions.ALL, now);
         for (String job : prunable.stream().map(GroupingKey::job).distinct().toList()) {
             forEachGroupToKeep(
-                    new JobEvaluation(reader.read(job, RelevantGroupSelector.LATEST_MAX, /* withAllTombstones= */ true), now),
+                    new JobEvaluation(
+                            reader.read(job, RelevantGroupSelector.LATEST_MAX, /* withAllTombstones= */ true), now),
                     prunable::remove);
         }
         try {
@@ -92,14 +95,19 @@ public record RunPruner(
                     && (age < JobReader.EXPIRED_RETENTION_NANOS
                             || check.policy().schedule().isPresent()
                             || check.check().pingSettings().isPresent());
-            boolean isLastToDeclare = !Check.groupsWithPingSettings(check.check().groups()).isEmpty()
-                    && declaredSchedules.add(check.policy().scheduleKey());
-            if (checkCounts.merge(List.of(check.scheduleScope(), check.isOneOff()), 1, Integer::sum) <= RunTimeline.LENGTH
+            boolean isLastToDeclare =
+                    !Check.groupsWithPingSettings(check.check().groups()).isEmpty()
+                            && declaredSchedules.add(check.policy().scheduleKey());
+            if (checkCounts.merge(List.of(check.scheduleScope(), check.isOneOff()), 1, Integer::sum)
+                            <= RunTimeline.LENGTH
                     || isLastToDeclare
                     || isRecurring
                     || age / (2 * INTERVALS_KEPT) < check.runWindowNanos()
                     || evaluation.failureOf(check).isPresent()
-                    || evaluation.expectedRunOf(check).filter(ExpectedRun::isPerCheck).isPresent()) {
+                    || evaluation
+                            .expectedRunOf(check)
+                            .filter(ExpectedRun::isPerCheck)
+                            .isPresent()) {
                 forEachGroupToKeep(check, action);
             }
         }
@@ -117,14 +125,15 @@ public record RunPruner(
                 .forEach(action);
         Map<List<?>, GroupingKey> lastResults = new HashMap<>();
         check.results()
-                .forEach(result ->
-                        lastResults.put(List.of(result.source(), result.isFailure(), result.affectsState()), result.key()));
+                .forEach(result -> lastResults.put(
+                        List.of(result.source(), result.isFailure(), result.affectsState()), result.key()));
         lastResults.values().forEach(action);
         // When pods die one after another, the oldest unfinished start reveals the failure.
         check.runningSince()
                 .ifPresent(since -> groups.stream()
                         .filter(each -> !each.pings().openStarts().isEmpty()
-                                && !Instant.ofEpochSecond(0, each.lastActivityNanos()).isBefore(since))
+                                && !Instant.ofEpochSecond(0, each.lastActivityNanos())
+                                        .isBefore(since))
                         .map(GroupRuns::key)
                         .forEach(action));
         JobSettings laterSettings = JobSettings.NONE;

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param timeNanos when the run ended, or when it started if it never finished
  * @param host the host name sent by the client; may be empty
  * @param failure why the run failed, or null if it succeeded
- * @param affectsState false for a failure that was cleared by deleting its group or changing its rule, and appears only in
- *     the timeline
+ * @param affectsState false for a failure that was cleared by deleting its group or changing its rule, and appears only
+ *     in the timeline
  */
 record RunResult(
         Source source,
@@ -69,7 +69,9 @@ record RunResult(
             if (last == null
                     || result.isRerunOf(last)
                     || result.startOrEndNanos()
-                            > (wouldHideFailure ? last.timeNanos + result.parallelStartWindowNanos(last, policy) : firstEnd)) {
+                            > (wouldHideFailure
+                                    ? last.timeNanos + result.parallelStartWindowNanos(last, policy)
+                                    : firstEnd)) {
                 runs.add(result);
                 firstEnd = result.timeNanos;
             } else if (!wouldHideFailure) {

@@ -107,8 +107,8 @@ final class RunTimeline {
     /**
      * Returns the timeline of a whole job, oldest run first.
      *
-     * @param hasSeveralExpected true if the job has several expected runs, so that one check may be overdue while others have
-     *     run
+     * @param hasSeveralExpected true if the job has several expected runs, so that one check may be overdue while
+     *     others have run
      */
     List<PastRun> buildForJob(boolean hasSeveralExpected) {
         return buildRuns(!hasSeveralExpected && isNextRunPending(), history.isPresent());
@@ -122,7 +122,9 @@ final class RunTimeline {
     private boolean isNextRunPending() {
         return expectation
                 .filter(expected -> !expected.due().isOverdue(now)
-                        && (expected.cron().isEmpty() || isRunning || !isMissed(expected, expected.due(), now.getEpochSecond())))
+                        && (expected.cron().isEmpty()
+                                || isRunning
+                                || !isMissed(expected, expected.due(), now.getEpochSecond())))
                 .isPresent();
     }
 
@@ -136,18 +138,26 @@ final class RunTimeline {
             if (runs.size() >= LENGTH || burst.lastPush < cutoffSeconds) {
                 break;
             }
-            if (burst.bars.isEmpty() && (resultTimes.contains(burst.lastPush) || (burst.firstPush >= next && !runs.isEmpty()))) {
+            if (burst.bars.isEmpty()
+                    && (resultTimes.contains(burst.lastPush) || (burst.firstPush >= next && !runs.isEmpty()))) {
                 continue; // part of a run whose bar is in another burst
             }
             // Without a push history, unrecorded runs may have occurred between the known runs.
             if (expectation.isPresent() && (runs.isEmpty() ? !isNextRunPending : history.isPresent())) {
                 runs.addAll(
-                        0, findMissedRuns(expectation.get(), runs.isEmpty() ? burst.lastPush : Math.max(burst.lastPush, since), next));
+                        0,
+                        findMissedRuns(
+                                expectation.get(),
+                                runs.isEmpty() ? burst.lastPush : Math.max(burst.lastPush, since),
+                                next));
             }
             runs.addAll(0, toPastRuns(burst));
             next = burst.earliestStart();
         }
-        if (runs.size() < LENGTH && cutoffSeconds == 0 && since > 0 && (runs.isEmpty() ? !isNextRunPending : beginsWithSchedule)) {
+        if (runs.size() < LENGTH
+                && cutoffSeconds == 0
+                && since > 0
+                && (runs.isEmpty() ? !isNextRunPending : beginsWithSchedule)) {
             runs.addAll(0, findMissedRuns(expectation.orElseThrow(), since, next));
         }
         return List.copyOf(runs.subList(Math.max(0, runs.size() - LENGTH), runs.size()));
@@ -169,8 +179,9 @@ final class RunTimeline {
     }
 
     private void addBursts(PushHistory pushes) {
-        List<PushHistory.Gap> gaps =
-                pushes.gaps().stream().filter(pause -> pause.seconds() >= burstGapSeconds).toList();
+        List<PushHistory.Gap> gaps = pushes.gaps().stream()
+                .filter(pause -> pause.seconds() >= burstGapSeconds)
+                .toList();
         long last = pushes.lastPushSeconds();
         for (int i = gaps.size() - 1; i >= 0 && bursts.size() < LENGTH; i--) {
             bursts.put(gaps.get(i).end(), new Burst(gaps.get(i).end(), last));
@@ -191,12 +202,15 @@ final class RunTimeline {
         check.results().stream()
                 .filter(result -> result.source().countsAsRun())
                 .forEach(result -> resultTimes.add(toSeconds(result.timeNanos())));
-        check.check().groups().forEach(group -> cutoffSeconds = Math.max(cutoffSeconds, toSeconds(group.evictedBeforeNanos())));
+        check.check()
+                .groups()
+                .forEach(group -> cutoffSeconds = Math.max(cutoffSeconds, toSeconds(group.evictedBeforeNanos())));
         Map<RunResult.Source, List<RunResult>> bySource = check.results().stream()
                 .filter(result -> result.isFailure() || result.source().countsAsRun())
                 .collect(Collectors.groupingBy(RunResult::source));
-        NavigableMap<Long, List<RunResult>> pings =
-                assignToBars(check, RunResult.mergeOverlapping(bySource.getOrDefault(RunResult.Source.PING, List.of()), check.policy()));
+        NavigableMap<Long, List<RunResult>> pings = assignToBars(
+                check,
+                RunResult.mergeOverlapping(bySource.getOrDefault(RunResult.Source.PING, List.of()), check.policy()));
         assignToBars(
                 check,
                 Stream.of(
@@ -228,7 +242,8 @@ final class RunTimeline {
         Optional<List<RunResult>> bar = Stream.of(
                         pings.ceilingEntry(result.timeNanos()), pings.floorEntry(result.timeNanos()))
                 .filter(ping -> ping != null
-                        && (Math.abs(toSeconds(ping.getKey() - result.timeNanos())) < Math.max(burstGapSeconds, PUSH_TO_PING_SECONDS)
+                        && (Math.abs(toSeconds(ping.getKey() - result.timeNanos()))
+                                        < Math.max(burstGapSeconds, PUSH_TO_PING_SECONDS)
                                 || (ping.getKey() > result.timeNanos()
                                         && ping.getValue().get(0).startOrEndNanos() <= result.timeNanos())))
                 .map(Map.Entry::getValue)
@@ -253,7 +268,8 @@ final class RunTimeline {
             Burst burst = findOrCreateBurst(result);
             // A container that reported in an earlier run is a replica, not a retry.
             long firstRun = toSeconds(firstRuns.getOrDefault(result.key(), 0L));
-            boolean isReplica = firstRun != 0 && firstRun < burst.firstPush && !Objects.equals(result.key(), previousKey);
+            boolean isReplica =
+                    firstRun != 0 && firstRun < burst.firstPush && !Objects.equals(result.key(), previousKey);
             boolean isNewRun =
                     !isReplica && (result.source() == RunResult.Source.PING || result.isFailure() != hasFailed);
             position = burst.firstPush != previousBurstStart ? 0 : position + (isNewRun ? 1 : 0);
@@ -317,8 +333,8 @@ final class RunTimeline {
                 failure == null ? "" : failure.reason(),
                 Optional.of(representative.key()),
                 Stream.concat(Stream.of(representative), bar.stream())
-                        .filter(each ->
-                                each.key().equals(representative.key()) && !each.host().isEmpty())
+                        .filter(each -> each.key().equals(representative.key())
+                                && !each.host().isEmpty())
                         .map(RunResult::host)
                         .findFirst()
                         .orElse(""),

@@ -57,7 +57,8 @@ record StateExplanations(JobEvaluation evaluation) {
                     yield "The check missed a run, but a run of any matching group satisfies " + describeSchedule(check)
                             + ". To monitor each check separately, add run_labels to that rule: the labels that change from run to run, or [] if none does.";
                 }
-                yield check.policy().usesLearnedInterval() || check.policy().schedule().isPresent()
+                yield check.policy().usesLearnedInterval()
+                                || check.policy().schedule().isPresent()
                         ? "No run is overdue according to " + describeSchedule(check)
                                 + ". The check is ok until a run fails or is missed."
                         : "No runs are expected. The check is ok until a run fails.";
@@ -104,11 +105,15 @@ record StateExplanations(JobEvaluation evaluation) {
         if (check.policy().usesAutomaticGrouping() && evaluation.stateOf(check).rank() < Job.State.OK.rank()) {
             suggestRunLabels(check).ifPresent(advice::add);
         }
-        evaluation.expectedRunOf(check)
+        evaluation
+                .expectedRunOf(check)
                 .filter(any -> check.policy().usesLearnedInterval())
                 .flatMap(expected -> expected.schedule().get())
                 .filter(Schedule::isRegular)
-                .flatMap(learned -> evaluation.snapshot().history().flatMap(history -> suggestSchedule(check, history, learned.interval())))
+                .flatMap(learned -> evaluation
+                        .snapshot()
+                        .history()
+                        .flatMap(history -> suggestSchedule(check, history, learned.interval())))
                 .ifPresent(advice::add);
         return advice;
     }
@@ -121,12 +126,15 @@ record StateExplanations(JobEvaluation evaluation) {
         boolean isOneOfSeveral =
                 evaluation.checks().size() > 1 && !evaluation.checks().stream().allMatch(CheckRuns::isOneOff);
         Schedule suggested = IntervalSchedule.fromLongestGap(history, learned);
-        long age = isOneOfSeveral ? check.historySpan().toSeconds() : history.lastPushSeconds() - history.firstPushSeconds();
+        long age = isOneOfSeveral
+                ? check.historySpan().toSeconds()
+                : history.lastPushSeconds() - history.firstPushSeconds();
         long last = TimeUnit.NANOSECONDS.toSeconds(isOneOfSeveral ? check.lastRunNanos() : evaluation.lastRunNanos());
         if ((isOneOfSeveral && check.isOneOff())
                 || (learned.toHours() >= 6 && age < WEEK_OF_RUNS.toSeconds())
                 || check.longestGapSeconds() > suggested.nextDueTime(0).overdue() // an agent in a pool
-                || suggested.nextDueTime(last).isOverdue(evaluation.now()) != (evaluation.stateOf(check) == Job.State.OVERDUE)) {
+                || suggested.nextDueTime(last).isOverdue(evaluation.now())
+                        != (evaluation.stateOf(check) == Job.State.OVERDUE)) {
             return Optional.empty();
         }
         String interval = Quantities.formatShortDuration(suggested.interval());
@@ -148,8 +156,8 @@ record StateExplanations(JobEvaluation evaluation) {
     private Optional<Job.Advice> suggestRunLabels(CheckRuns check) {
         long since = check.check().latestGroup().lastActivityNanos();
         return evaluation.checks().stream()
-                .filter(other ->
-                        other.lastRunNanos() > since && evaluation.failureOf(other).isEmpty())
+                .filter(other -> other.lastRunNanos() > since
+                        && evaluation.failureOf(other).isEmpty())
                 .limit(COMPARED_MAX)
                 .map(other -> differingLabels(check, other))
                 .min(Comparator.comparingInt(List::size))
@@ -162,8 +170,9 @@ record StateExplanations(JobEvaluation evaluation) {
      * ever run concurrently or are separate CronJobs, because merging would hide a dead check.
      */
     private Optional<Job.Advice> suggestMergeIfSafe(CheckRuns check, List<String> names) {
-        List<Label> match =
-                CheckKey.withoutLabels(check.check().key().labels(), names).labels().labels();
+        List<Label> match = CheckKey.withoutLabels(check.check().key().labels(), names)
+                .labels()
+                .labels();
         List<CheckRuns> candidates = new ArrayList<>(evaluation.checks());
         candidates.removeIf(each -> !each.check().key().labels().labels().containsAll(match));
         List<CheckRuns> recurring = candidates.stream()
@@ -171,10 +180,15 @@ record StateExplanations(JobEvaluation evaluation) {
                 .toList();
         CheckRuns.ScheduleScope scope = check.scheduleScope();
         boolean isSafeToMerge = recurring.size() <= COMPARED_MAX
-                && candidates.stream().filter(each -> each.check().hasAutoMergedGroups()).count() < 2
-                && candidates.stream().allMatch(each -> each.scheduleScope().scopeLabels().equals(scope.scopeLabels()))
+                && candidates.stream()
+                                .filter(each -> each.check().hasAutoMergedGroups())
+                                .count()
+                        < 2
+                && candidates.stream()
+                        .allMatch(each -> each.scheduleScope().scopeLabels().equals(scope.scopeLabels()))
                 && recurring.stream().map(CheckRuns::scheduleScope).allMatch(scope::equals)
-                && recurring.stream().noneMatch(candidate -> candidates.stream().anyMatch(candidate::mayHaveRunConcurrently));
+                && recurring.stream()
+                        .noneMatch(candidate -> candidates.stream().anyMatch(candidate::mayHaveRunConcurrently));
         return Optional.of(new Job.Advice(
                         "This job has since run with another " + String.join(" and ", names)
                                 + ". If that run did the same work, for example on a replacement host or in an agent pool, set run_labels to merge these checks into one.",

@@ -14,7 +14,11 @@ import java.util.stream.Stream;
  * @param refusals one rejection per resource with rejected points, for the first few resources
  */
 public record ExportResult(
-        long pointCount, RefusedPoints refusedPoints, long evictedSenderPoints, List<PushResult.Refused> refusals, List<Warning> warnings) {
+        long pointCount,
+        RefusedPoints refusedPoints,
+        long evictedSenderPoints,
+        List<PushResult.Refused> refusals,
+        List<Warning> warnings) {
     static final ExportResult EMPTY = new ExportResult(0, RefusedPoints.NONE, 0, List.of(), List.of());
 
     private static final int REFUSALS_MAX = 20;

@@ -30,7 +30,8 @@ public final class MemoryBudget {
     private final Deque<Waiter> waiters = new ArrayDeque<>();
     private long waitingBodyBytes;
 
-    private record Waiter(Lease newLease, long bytes, int bodyBytes, Executor executor, CompletableFuture<Void> granted) {}
+    private record Waiter(
+            Lease newLease, long bytes, int bodyBytes, Executor executor, CompletableFuture<Void> granted) {}
 
     /** Creates the budget for parsing request bodies. */
     public static MemoryBudget forParsing(HeapBudgets budgets) {
@@ -76,7 +77,8 @@ public final class MemoryBudget {
             if (targetBytes > requestBytesMax) {
                 throw new RequestException(
                         RefusalReason.TOO_LARGE,
-                        "the request may need " + targetBytes + " bytes of memory, and this node allows " + requestBytesMax
+                        "the request may need " + targetBytes + " bytes of memory, and this node allows "
+                                + requestBytesMax
                                 + " per request; push less at a time, or give the node more memory ("
                                 + Alarm.HEAP_SETTING + ")");
             }

@@ -49,7 +49,8 @@ public final class MultiPushItem {
     Push validate(NameRules rules) {
         Optional<String> invalidName = findInvalidLabelName(labels.keySet(), rules);
         if (invalidName.isPresent()) {
-            throw new RequestException(RefusalReason.MALFORMED, "improper label name " + GoQuote.quote(invalidName.get()));
+            throw new RequestException(
+                    RefusalReason.MALFORMED, "improper label name " + GoQuote.quote(invalidName.get()));
         }
         if (labels.getOrDefault(GroupingKey.JOB, "").isEmpty()) {
             throw new RequestException(RefusalReason.MALFORMED, "job name is required");

@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param contentType the body's format, or empty if the client specified none
  * @param importedTimes for an import, the group's timestamps in the source Pushgateway
  */
-public record Push(GroupingKey key, Command.Scope scope, String contentType, Optional<Command.ImportMetadata> importedTimes) {
+public record Push(
+        GroupingKey key, Command.Scope scope, String contentType, Optional<Command.ImportMetadata> importedTimes) {
     public Push(GroupingKey key, Command.Scope scope, String contentType) {
         this(key, scope, contentType, Optional.empty());
     }

@@ -80,8 +80,11 @@ public final class PushService {
 
     /** Stores a push to one group. The future completes when the push is durable on a quorum, or has been rejected. */
     public CompletableFuture<PushResult> push(Client client, Push push, RawBody body) {
-        CompletableFuture<PushResult> result = processPush(client, push, body, command -> appender.append(client, command));
-        return push.importedTimes().isPresent() ? result : result.thenCompose(pushResult -> refusals.record(client, pushResult));
+        CompletableFuture<PushResult> result =
+                processPush(client, push, body, command -> appender.append(client, command));
+        return push.importedTimes().isPresent()
+                ? result
+                : result.thenCompose(pushResult -> refusals.record(client, pushResult));
     }
 
     /**
@@ -107,12 +110,13 @@ public final class PushService {
                 .thenRun(() -> checkLabelLimits(key))
                 .thenCompose(allowed -> body.reader()
                         .get()
-                        .thenCompose(bytes ->
-                                usage.parse(bytes, () -> ping.extractOutput(decompressBody(client, bytes, body, usage::acquireForBody))))
+                        .thenCompose(bytes -> usage.parse(
+                                bytes,
+                                () -> ping.extractOutput(decompressBody(client, bytes, body, usage::acquireForBody))))
                         .exceptionallyCompose(failure -> storePingWithoutOutput(unwrapRefusal(failure), append)))
                 .thenCompose(append)
-                .exceptionally(
-                        failure -> toRefusedResult(recordRefusal(client, unwrapRefusal(failure).withGroup(key)), usage));
+                .exceptionally(failure -> toRefusedResult(
+                        recordRefusal(client, unwrapRefusal(failure).withGroup(key)), usage));
     }
 
     /** Stores a ping whose body could not be read, and then fails with the body's error. */
@@ -137,8 +141,10 @@ public final class PushService {
     }
 
     private CompletableFuture<Void> requirePermission(Client client, GroupingKey key) {
-        return AccessControl.resolvePermissions(reader, client, permissions -> permissions.isAllowed(Permission.PUSH, key))
-                .thenAccept(permissions -> AccessControl.rejectIfDenied(permissions.checkForGroup(Permission.PUSH, key)));
+        return AccessControl.resolvePermissions(
+                        reader, client, permissions -> permissions.isAllowed(Permission.PUSH, key))
+                .thenAccept(
+                        permissions -> AccessControl.rejectIfDenied(permissions.checkForGroup(Permission.PUSH, key)));
     }
 
     /** Returns the result that a push would have now, and stores nothing. */
@@ -161,7 +167,8 @@ public final class PushService {
         return requirePermission(client, key)
                 .thenCompose(allowed -> body.reader().get())
                 .thenCompose(bytes -> usage.parse(
-                        bytes, () -> buildCommand(client, push, decompressBody(client, bytes, body, usage::acquire), usage)))
+                        bytes,
+                        () -> buildCommand(client, push, decompressBody(client, bytes, body, usage::acquire), usage)))
                 .thenCompose(append)
                 .thenApply(outcome -> toResultOrThrow(key, outcome, usage))
                 .exceptionally(failure -> toRefusedResult(unwrapRefusal(failure).withGroup(key), usage));
@@ -185,18 +192,21 @@ public final class PushService {
     private Command buildCommand(Client client, Push push, PushBody body, ParseLimits.Usage usage) {
         try {
             // Names from a backup are accepted regardless of this node's flags.
-            boolean isFromBackup =
-                    push.importedTimes().flatMap(Command.ImportMetadata::backupState).isPresent();
-            List<PushedFamily> families =
-                    body.parse(push.contentType(), isFromBackup ? NameRules.UTF8 : settings.nameRules(), usage::acquire);
+            boolean isFromBackup = push.importedTimes()
+                    .flatMap(Command.ImportMetadata::backupState)
+                    .isPresent();
+            List<PushedFamily> families = body.parse(
+                    push.contentType(), isFromBackup ? NameRules.UTF8 : settings.nameRules(), usage::acquire);
             usage.addFamilies(push.key(), families);
             if (settings.dropsTimestamps()) {
                 families =
                         families.stream().map(PushedFamily::withoutTimestamps).toList();
             }
-            Command command =
-                    PushCommands.buildCommand(push.key(), families, push.scope(), settings.rules(), client.remoteAddress());
-            return push.importedTimes().map(times -> withImportedTimes(command, times)).orElse(command);
+            Command command = PushCommands.buildCommand(
+                    push.key(), families, push.scope(), settings.rules(), client.remoteAddress());
+            return push.importedTimes()
+                    .map(times -> withImportedTimes(command, times))
+                    .orElse(command);
         } catch (MalformedPushException e) {
             throw toRequestException(e);
         } catch (LimitExceededException e) {
@@ -232,8 +242,12 @@ public final class PushService {
                 .thenCompose(result -> refusals.record(client, result));
     }
 
-    /** Returns the commands that {@link #pushAll} would append, for {@link #dryRunAll}. Fails with {@link RequestException}. */
-    public CompletableFuture<List<Command.Push>> prepareDryRun(Client client, RawBody body, MultiPushItem.Reader itemReader) {
+    /**
+     * Returns the commands that {@link #pushAll} would append, for {@link #dryRunAll}. Fails with
+     * {@link RequestException}.
+     */
+    public CompletableFuture<List<Command.Push>> prepareDryRun(
+            Client client, RawBody body, MultiPushItem.Reader itemReader) {
         return parseMultiPush(client, body, itemReader, limits.newUsage(client)).thenApply(MultiPush::pushesOrThrow);
     }
 
@@ -247,7 +261,8 @@ public final class PushService {
 
     private CompletableFuture<MultiPush> parseMultiPush(
             Client client, RawBody body, MultiPushItem.Reader itemReader, ParseLimits.Usage usage) {
-        return AccessControl.resolvePermissions(reader, client, permissions -> permissions.isAllowedForAll(Permission.PUSH))
+        return AccessControl.resolvePermissions(
+                        reader, client, permissions -> permissions.isAllowedForAll(Permission.PUSH))
                 .thenCompose(permissions -> {
                     AccessControl.rejectIfDenied(permissions.checkForAnyGroup(Permission.PUSH));
                     return body.reader()
@@ -255,7 +270,9 @@ public final class PushService {
                             .thenCompose(bytes -> usage.parse(
                                     bytes,
                                     () -> MultiPush.parse(
-                                            readItems(itemReader, decompressBody(client, bytes, body, usage::acquireForBody)),
+                                            readItems(
+                                                    itemReader,
+                                                    decompressBody(client, bytes, body, usage::acquireForBody)),
                                             item -> buildItemCommand(client, permissions, item, usage))));
                 });
     }
@@ -268,7 +285,8 @@ public final class PushService {
         }
     }
 
-    private Command buildItemCommand(Client client, Permissions permissions, MultiPushItem item, ParseLimits.Usage usage) {
+    private Command buildItemCommand(
+            Client client, Permissions permissions, MultiPushItem item, ParseLimits.Usage usage) {
         // Check the permission first, so that a client cannot get other errors listed under another user's job.
         RefusedPush.toGroupingKey(item.labels())
                 .ifPresent(key -> AccessControl.rejectIfDenied(permissions.checkForGroup(Permission.PUSH, key)));
@@ -290,11 +308,14 @@ public final class PushService {
         return AccessControl.resolvePermissions(
                         reader,
                         client,
-                        permissions -> permissions.checkForAnyGroup(Permission.PUSH).isEmpty())
+                        permissions ->
+                                permissions.checkForAnyGroup(Permission.PUSH).isEmpty())
                 .thenAccept(permissions -> AccessControl.rejectIfDenied(permissions.checkForAnyGroup(Permission.PUSH)))
                 .thenCompose(allowed -> body.reader().get())
                 .thenCompose(bytes -> usage.parse(
-                        bytes, () -> parseResources(client, encoding, decompressBody(client, bytes, body, usage::acquireForBody), usage)))
+                        bytes,
+                        () -> parseResources(
+                                client, encoding, decompressBody(client, bytes, body, usage::acquireForBody), usage)))
                 .thenCompose(resources -> resources.stream()
                         .map(resource -> storeResource(client, resource))
                         .reduce((earlier, later) -> earlier.thenCombine(later, ExportResult::plus))
@@ -336,7 +357,9 @@ public final class PushService {
 
     private static PushResult toAcceptedResult(List<GroupingKey> keys, Outcome outcome, ParseLimits.Usage usage) {
         return new PushResult.Accepted(
-                keys, outcome instanceof Outcome.Accepted accepted ? accepted.hint() : Optional.empty(), usage.parsedSize());
+                keys,
+                outcome instanceof Outcome.Accepted accepted ? accepted.hint() : Optional.empty(),
+                usage.parsedSize());
     }
 
     private static PushResult toRefusedResult(RequestException refusal, ParseLimits.Usage usage) {

@@ -107,7 +107,8 @@ final class RefusalRecorder {
      * not have seen them, or may have no group for them. The state machine records partial rejections itself.
      */
     CompletableFuture<ExportResult> recordResource(Client client, ExportResult result) {
-        return result.refusals().isEmpty() || result.refusedPoints().count() - result.evictedSenderPoints() < result.pointCount()
+        return result.refusals().isEmpty()
+                        || result.refusedPoints().count() - result.evictedSenderPoints() < result.pointCount()
                 ? CompletableFuture.completedFuture(result)
                 : replicate(client, result.refusals().get(0).refusal(), result);
     }
@@ -119,7 +120,8 @@ final class RefusalRecorder {
         Optional<GroupingKey> key = refusal.groupingKey()
                 .filter(candidate -> (candidate.encoded().length <= KEY_BYTES_MAX
                                 || reader.latestView().byKey().get(candidate) != null)
-                        && MultiPushItem.findInvalidLabelName(candidate.labelNames(), nameRules).isEmpty()
+                        && MultiPushItem.findInvalidLabelName(candidate.labelNames(), nameRules)
+                                .isEmpty()
                         && client.permissions(reader.latestView()).isAllowed(Permission.PUSH, candidate));
         if (key.isEmpty()) {
             return CompletableFuture.completedFuture(result);
@@ -131,7 +133,8 @@ final class RefusalRecorder {
                 ? reader.readLinearizable().thenApply(view -> isRecentlyRecorded(view, command))
                 : CompletableFuture.completedFuture(false);
         SuspendAwareInstant startTime = SuspendAwareInstant.now();
-        return duplicateCheck.thenCompose(isDuplicate -> isDuplicate || !tryAcquirePermit(client, command)
+        return duplicateCheck
+                .thenCompose(isDuplicate -> isDuplicate || !tryAcquirePermit(client, command)
                         ? CompletableFuture.completedFuture(Outcome.ACCEPTED)
                         : log.append(client.attachIdentity(command), () -> !startTime.hasElapsed(REPLICATION_TIMEOUT)))
                 .orTimeout(REPLICATION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -139,7 +142,8 @@ final class RefusalRecorder {
     }
 
     private boolean tryAcquirePermit(Client client, Command.RecordRefusal command) {
-        return jobRateLimit.tryAcquire(List.of(client.userNames(), command.key().job())) && userRateLimit.tryAcquire(client.userNames());
+        return jobRateLimit.tryAcquire(List.of(client.userNames(), command.key().job()))
+                && userRateLimit.tryAcquire(client.userNames());
     }
 
     private static boolean isRecentlyRecorded(StateView view, Command.RecordRefusal command) {
@@ -150,9 +154,11 @@ final class RefusalRecorder {
                 .orElse(command.key());
         Group group = view.byKey().get(key);
         Optional<Run> lastFailure = group == null
-                ? Optional.ofNullable(view.history().refusedGroups().byKey().get(key)).map(RefusedGroups.Entry::refusal)
+                ? Optional.ofNullable(view.history().refusedGroups().byKey().get(key))
+                        .map(RefusedGroups.Entry::refusal)
                 : group.runs().lastPushFailure();
-        return lastFailure.filter(run -> run.detail().equals(command.reason())
+        return lastFailure
+                .filter(run -> run.detail().equals(command.reason())
                         && Instant.ofEpochSecond(0, run.timeNanos())
                                 .plus(DEDUPLICATION_WINDOW)
                                 .isAfter(Instant.now()))

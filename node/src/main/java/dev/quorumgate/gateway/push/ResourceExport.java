@@ -47,7 +47,8 @@ final class ResourceExport {
             Rules rules,
             PushSettings settings,
             ParseLimits.Usage usage) {
-        boolean isTooLong = rules.checkKeyLength(GroupingKey.ofJob(resource.job())).isPresent();
+        boolean isTooLong =
+                rules.checkKeyLength(GroupingKey.ofJob(resource.job())).isPresent();
         List<String> labels = isTooLong ? List.of() : rules.resourceLabelsOf(resource.job(), SelectorMatcher.DIRECT);
         this.key = resource.groupingKey(labels);
         this.points = resource.pointCount();
@@ -128,11 +129,13 @@ final class ResourceExport {
                     RefusalReason.UNAVAILABLE, "not stored, because the rules have just changed; send it again");
         }
         if (outcome instanceof Outcome.Exported exported) {
-            return toRefusedResult(RefusalReason.of(exported.cause()), exported.refused(), exported.evictedSenderPoints())
+            return toRefusedResult(
+                            RefusalReason.of(exported.cause()), exported.refused(), exported.evictedSenderPoints())
                     .plus(new ExportResult(0, RefusedPoints.NONE, 0, List.of(), exported.warnings()));
         }
         return outcome instanceof Outcome.Rejected rejected
-                ? toRefusedResult(RefusalReason.of(rejected.cause()), RefusedPoints.NONE.plus(pointCount, rejected.reason()), 0)
+                ? toRefusedResult(
+                        RefusalReason.of(rejected.cause()), RefusedPoints.NONE.plus(pointCount, rejected.reason()), 0)
                 : ExportResult.EMPTY;
     }
 
@@ -147,7 +150,12 @@ final class ResourceExport {
     private ExportResult toRefusedResult(RefusalReason reason, RefusedPoints rejectedPoints, long evictedSenderPoints) {
         return rejectedPoints.isEmpty()
                 ? ExportResult.EMPTY
-                : new ExportResult(0, rejectedPoints, evictedSenderPoints, List.of(createRefusal(reason, rejectedPoints)), List.of());
+                : new ExportResult(
+                        0,
+                        rejectedPoints,
+                        evictedSenderPoints,
+                        List.of(createRefusal(reason, rejectedPoints)),
+                        List.of());
     }
 
     /** Returns the resource's final result, merging its rejections into one that has the first rejection's reason. */

@@ -49,7 +49,8 @@ public record GroupQuery(
             throw new InvalidParameterException(
                     "q", "q: " + substring.length() + " characters; at most " + TEXT_LENGTH_MAX + " are allowed");
         }
-        GroupOrder.Sort sort = parameters.enumValue("sort", GroupOrder.Sort.class).orElse(GroupOrder.Sort.KEY);
+        GroupOrder.Sort sort =
+                parameters.enumValue("sort", GroupOrder.Sort.class).orElse(GroupOrder.Sort.KEY);
         GroupOrder order = new GroupOrder(
                 sort, parameters.enumValue("order", GroupOrder.Direction.class).orElse(sort.defaultDirection()));
         Optional<String> cursor = parameters.singleValue("cursor");
@@ -69,8 +70,15 @@ public record GroupQuery(
      */
     public static GroupQuery of(GroupSelector selector, String sort, int limit) throws InvalidParameterException {
         Parameters parameters = Parameters.of(sort.isEmpty() ? Map.of() : Map.of("sort", List.of(sort)), "sort");
-        GroupOrder.Sort sortField = parameters.enumValue("sort", GroupOrder.Sort.class).orElse(GroupOrder.Sort.KEY);
-        return new GroupQuery(selector, "", SearchQuery.ALL, new GroupOrder(sortField, sortField.defaultDirection()), limit, Optional.empty());
+        GroupOrder.Sort sortField =
+                parameters.enumValue("sort", GroupOrder.Sort.class).orElse(GroupOrder.Sort.KEY);
+        return new GroupQuery(
+                selector,
+                "",
+                SearchQuery.ALL,
+                new GroupOrder(sortField, sortField.defaultDirection()),
+                limit,
+                Optional.empty());
     }
 
     /** Returns this query for the page at the given cursor. */

@@ -45,7 +45,9 @@ public record JobQuery(
     public JobList findJobs(JobEvaluator evaluator) {
         try {
             return JobList.of(
-                            evaluator, JobSearch.buildNameFilter(search, evaluator).and(name -> job.isEmpty() || job.equals(name)), order)
+                            evaluator,
+                            JobSearch.buildNameFilter(search, evaluator).and(name -> job.isEmpty() || job.equals(name)),
+                            order)
                     .filterByState(state);
         } catch (SelectorTooExpensiveException | InvalidParameterException e) {
             throw RequestException.invalidParameter(SearchQuery.PARAMETER, String.valueOf(e.getMessage()));

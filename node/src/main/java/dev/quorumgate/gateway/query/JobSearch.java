@@ -45,8 +45,9 @@ public final class JobSearch {
             return any -> true;
         }
         JobSearch jobSearch = new JobSearch(search, evaluator.view().rules().document());
-        List<String> sorted =
-                search.selector().programSize() > 0 ? SelectorExecutor.runExclusively(() -> jobSearch.findJobNames(evaluator)) : jobSearch.findJobNames(evaluator);
+        List<String> sorted = search.selector().programSize() > 0
+                ? SelectorExecutor.runExclusively(() -> jobSearch.findJobNames(evaluator))
+                : jobSearch.findJobNames(evaluator);
         return name -> Collections.binarySearch(sorted, name) >= 0;
     }
 
@@ -69,7 +70,8 @@ public final class JobSearch {
         view.history()
                 .runCounters()
                 .byJob()
-                .forEachEntry((job, counters) -> counters.jobWideSettings().ifPresent(settings -> keys.add(settings.key())));
+                .forEachEntry(
+                        (job, counters) -> counters.jobWideSettings().ifPresent(settings -> keys.add(settings.key())));
         for (Rule rule : rules.list()) {
             // A rule's selector lacks its groups' other labels, so team!=a would match every job of team a.
             if (rule.expectedJob().isPresent()
@@ -102,8 +104,8 @@ public final class JobSearch {
             return;
         }
         // A matcher uses the first label with its name, so the rule's labels take precedence.
-        List<Label> labels = new ArrayList<>(
-                rules.findSetting(group.key(), Rule::labels, SelectorMatcher.DIRECT).orElse(List.of()));
+        List<Label> labels = new ArrayList<>(rules.findSetting(group.key(), Rule::labels, SelectorMatcher.DIRECT)
+                .orElse(List.of()));
         labels.addAll(group.key().labels());
         if (selection.isSelected(labels) && words.matches(group, labels)) {
             matchingJobs.add(job);

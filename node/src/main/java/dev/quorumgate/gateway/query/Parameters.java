@@ -25,7 +25,8 @@ public final class Parameters {
      * @param allowedNames the allowed parameter names
      * @throws InvalidParameterException if there is an unknown parameter
      */
-    public static Parameters of(Map<String, List<String>> values, String... allowedNames) throws InvalidParameterException {
+    public static Parameters of(Map<String, List<String>> values, String... allowedNames)
+            throws InvalidParameterException {
         for (String name : values.keySet()) {
             if (!Arrays.asList(allowedNames).contains(name)) {
                 throw new InvalidParameterException(

@@ -37,8 +37,8 @@ public record RestoreSpikeCheck(SortedMap<Long, String> metricByDeletion) {
                         || current.name().endsWith("_total"))) {
             return false;
         }
-        SeriesTree series =
-                Objects.requireNonNullElseGet(current.tree(), () -> SeriesTree.of(current.family(), 0, workUnits -> {}));
+        SeriesTree series = Objects.requireNonNullElseGet(
+                current.tree(), () -> SeriesTree.of(current.family(), 0, workUnits -> {}));
         for (MetricCursor cursor = deleted.family().cursor(); cursor.nextMetric(); ) {
             if (series.contains(cursor)) {
                 return true;
@@ -54,7 +54,8 @@ public record RestoreSpikeCheck(SortedMap<Long, String> metricByDeletion) {
         }
         long latest = metricByDeletion.lastKey();
         return "the restore adds deleted counts to totals that are in use again, such as "
-                + ControlCharacters.escape(Objects.requireNonNull(metricByDeletion.get(latest))) + " (deletion " + latest
+                + ControlCharacters.escape(Objects.requireNonNull(metricByDeletion.get(latest))) + " (deletion "
+                + latest
                 + "); rate() and increase() show this jump as new events, so alerts may fire";
     }
 }

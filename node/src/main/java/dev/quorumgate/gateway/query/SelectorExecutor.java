@@ -19,7 +19,8 @@ final class SelectorExecutor {
         T run() throws SelectorTooExpensiveException, InvalidParameterException;
     }
 
-    static synchronized <T> T runExclusively(SelectionTask<T> task) throws SelectorTooExpensiveException, InvalidParameterException {
+    static synchronized <T> T runExclusively(SelectionTask<T> task)
+            throws SelectorTooExpensiveException, InvalidParameterException {
         return task.run();
     }
 

@@ -60,7 +60,8 @@ public final class SeriesQuery {
         this.selectorText = selectorText;
         this.nameSelector = selector.filterMatchers(matcher -> matcher.name().equals(SelectorParser.METRIC_NAME));
         this.labelSelector = selector.filterMatchers(matcher -> !matcher.name().equals(SelectorParser.METRIC_NAME));
-        this.labelNames = labelSelector.matchers().stream().map(LabelMatcher::name).collect(Collectors.toSet());
+        this.labelNames =
+                labelSelector.matchers().stream().map(LabelMatcher::name).collect(Collectors.toSet());
         this.isExact = isExact;
     }
 
@@ -73,8 +74,9 @@ public final class SeriesQuery {
     public static SeriesQuery of(GroupingKey key, String selector, boolean isExact) throws InvalidParameterException {
         GroupSelector parsed = SelectorParser.parseSeriesSelector(selector);
         if (parsed.matchers().stream().allMatch(matcher -> matcher.matches(""))) {
-            throw invalidSelectorError("the selector needs a metric name, or a matcher that does not match the empty value, as in"
-                    + " views_total or {release=\"1.0\"}");
+            throw invalidSelectorError(
+                    "the selector needs a metric name, or a matcher that does not match the empty value, as in"
+                            + " views_total or {release=\"1.0\"}");
         }
         SeriesQuery query = new SeriesQuery(key, selector, parsed, isExact);
         if (query.metricName().filter(TimeFamilies::isReservedName).isPresent()) {
@@ -173,7 +175,8 @@ public final class SeriesQuery {
         if (family != null
                 && group.families().get(name) == null
                 && bucketOrQuantileLabel(family.metadata().type()).isPresent()) {
-            throw invalidSelectorError(name + " is a part of " + baseName + ", and cannot be deleted alone; select " + baseName);
+            throw invalidSelectorError(
+                    name + " is a part of " + baseName + ", and cannot be deleted alone; select " + baseName);
         }
     }
 

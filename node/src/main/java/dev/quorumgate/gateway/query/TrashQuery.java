@@ -80,7 +80,10 @@ public record TrashQuery(SearchQuery search, OptionalLong deletionId, OptionalLo
      * @param seriesDeletions the series deletions, newest first
      */
     public record Result(
-            List<Deletion> deletions, int replacedCount, List<SeriesDeletion> seriesDeletions, RestoreSpikeCheck spikeCheck) {
+            List<Deletion> deletions,
+            int replacedCount,
+            List<SeriesDeletion> seriesDeletions,
+            RestoreSpikeCheck spikeCheck) {
         public long seriesCount() {
             return seriesDeletions.stream().mapToLong(SeriesDeletion::series).sum();
         }
@@ -100,7 +103,9 @@ public record TrashQuery(SearchQuery search, OptionalLong deletionId, OptionalLo
         for (Leaf<GroupingKey, DeletedGroup> leaf : view.history().trash().byKey()) {
             for (int i = 0; i < leaf.size(); i++) {
                 DeletedGroup group = leaf.value(i);
-                if (!(matchesIdAndAge(group, nowNanos) && selection.isSelected(group.key()) && words.matches(group.group()))) {
+                if (!(matchesIdAndAge(group, nowNanos)
+                        && selection.isSelected(group.key())
+                        && words.matches(group.group()))) {
                     continue;
                 }
                 Group current = view.byKey().get(group.key());
@@ -119,7 +124,9 @@ public record TrashQuery(SearchQuery search, OptionalLong deletionId, OptionalLo
         for (Leaf<Long, DeletedGroup> leaf : view.history().trash().series()) {
             for (int i = 0; i < leaf.size(); i++) {
                 DeletedGroup deletedSeries = leaf.value(i);
-                if (matchesIdAndAge(deletedSeries, nowNanos) && selection.isSelected(deletedSeries.key()) && words.matches(deletedSeries.group())) {
+                if (matchesIdAndAge(deletedSeries, nowNanos)
+                        && selection.isSelected(deletedSeries.key())
+                        && words.matches(deletedSeries.group())) {
                     series.add(SeriesDeletion.of(deletedSeries));
                     spikeCheck.checkGroup(view, deletedSeries);
                 }
@@ -136,7 +143,8 @@ public record TrashQuery(SearchQuery search, OptionalLong deletionId, OptionalLo
     private static boolean isReplacedByNewerPush(StateView view, DeletedGroup deleted, Group current) {
         return view.logFormat() < LogFormat.CHECKS
                 ? current.wasPushed()
-                : deleted.isReplacedBy(current, current.isAggregated(view.rules().document()));
+                : deleted.isReplacedBy(
+                        current, current.isAggregated(view.rules().document()));
     }
 
     private boolean matchesIdAndAge(DeletedGroup group, long nowNanos) {

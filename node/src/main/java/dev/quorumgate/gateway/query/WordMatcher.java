@@ -75,7 +75,9 @@ final class WordMatcher {
                 return occursIn(word, new String(bytes, from, to - from, StandardCharsets.UTF_8));
             }
             int matched = 0;
-            while (matched < word.length() && start + matched < to && toLowerAscii(bytes[start + matched]) == word.charAt(matched)) {
+            while (matched < word.length()
+                    && start + matched < to
+                    && toLowerAscii(bytes[start + matched]) == word.charAt(matched)) {
                 matched++;
             }
             if (matched == word.length()) {

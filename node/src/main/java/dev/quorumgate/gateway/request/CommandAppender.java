@@ -51,7 +51,8 @@ public record CommandAppender(CommandLog log, PauseDetector pauseDetector, Durat
         CommandAudit audit = new CommandAudit(client.actor(), command, client.executor());
         CompletableFuture<Outcome> steps = MultiEntryCommandRunner.run(
                 command,
-                firstStep -> audit.recordFirstStep(firstStep, appendUnlessAbandoned(client, client.attachIdentity(firstStep))),
+                firstStep -> audit.recordFirstStep(
+                        firstStep, appendUnlessAbandoned(client, client.attachIdentity(firstStep))),
                 laterStep -> audit.recordLaterStep(laterStep, log.append(client.attachIdentity(laterStep))));
         return audit.recordCompletion(steps)
                 .handleAsync(
@@ -74,7 +75,10 @@ public record CommandAppender(CommandLog log, PauseDetector pauseDetector, Durat
         if (client.isOperator() || !pauseDetector.wasPausedWithin(POST_PAUSE_WINDOW)) {
             SuspendAwareInstant receivedAt =
                     SuspendAwareInstant.now().minus(waitTimes.queueWait().plus(waitTimes.memoryWait()));
-            return log.append(command, waitTimes.queueWait(), () -> !receivedAt.hasElapsed(delayThreshold) || !isDisconnected.getAsBoolean());
+            return log.append(
+                    command,
+                    waitTimes.queueWait(),
+                    () -> !receivedAt.hasElapsed(delayThreshold) || !isDisconnected.getAsBoolean());
         }
         Executor delayed =
                 CompletableFuture.delayedExecutor(CLOSE_WAIT_MILLIS, TimeUnit.MILLISECONDS, client.executor());

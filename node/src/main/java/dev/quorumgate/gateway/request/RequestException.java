@@ -108,7 +108,10 @@ public final class RequestException extends RuntimeException {
 
     /** Returns a copy that identifies the affected group by its grouping labels, which may be invalid. */
     public RequestException withGroup(Map<String, String> labels) {
-        return RefusedPush.toGroupingKey(labels).map(this::withGroup).orElse(this).withDetail(GROUP_DETAIL, labels);
+        return RefusedPush.toGroupingKey(labels)
+                .map(this::withGroup)
+                .orElse(this)
+                .withDetail(GROUP_DETAIL, labels);
     }
 
     /** Returns the affected group's key, or empty if the request names no valid group. */

@@ -66,19 +66,22 @@ public record AccessUserCheck(List<String> users) {
         if (users.isEmpty() || auth.usesCertificateNames()) {
             return Optional.empty();
         }
-        List<String> unknownUsers =
-                namedUsers().stream().filter(user -> !auth.users().contains(user)).toList();
+        List<String> unknownUsers = namedUsers().stream()
+                .filter(user -> !auth.users().contains(user))
+                .toList();
         List<String> unlistedUsers =
                 auth.users().stream().filter(user -> !users.contains(user)).toList();
         boolean hasEveryone = users.contains(Grant.EVERYONE);
         String permissions = hasEveryone ? "only the permissions of '*'" : "403 for each request";
-        String unlistedMessage = quoteNames(unlistedUsers) + (unlistedUsers.size() == 1 ? " gets " : " get ") + permissions;
+        String unlistedMessage =
+                quoteNames(unlistedUsers) + (unlistedUsers.size() == 1 ? " gets " : " get ") + permissions;
         if (unknownUsers.isEmpty()) {
             return unlistedUsers.isEmpty() || hasEveryone
                     ? Optional.empty()
                     : Optional.of(new Problem(members, false, unlistedMessage, "add an entry to the access section"));
         }
-        String cause = quoteNames(unknownUsers) + " cannot authenticate, because the web configuration has " + auth.describe();
+        String cause =
+                quoteNames(unknownUsers) + " cannot authenticate, because the web configuration has " + auth.describe();
         if (auth.users().isEmpty()) {
             String advice = auth.asksForCertificates()
                     ? "set client_auth_type to RequireAndVerifyClientCert or VerifyClientCertIfGiven"
@@ -93,17 +96,21 @@ public record AccessUserCheck(List<String> users) {
     }
 
     /** Groups the member names by authentication configuration, in name order. */
-    public static Map<AuthenticationConfig, List<String>> groupMembersByAuth(Map<String, AuthenticationConfig> authByMember) {
+    public static Map<AuthenticationConfig, List<String>> groupMembersByAuth(
+            Map<String, AuthenticationConfig> authByMember) {
         Map<AuthenticationConfig, List<String>> members = new LinkedHashMap<>();
         new TreeMap<>(authByMember)
-                .forEach((name, auth) -> members.computeIfAbsent(auth, any -> new ArrayList<>())
-                        .add(name));
+                .forEach((name, auth) ->
+                        members.computeIfAbsent(auth, any -> new ArrayList<>()).add(name));
         return members;
     }
 
     /** Quotes and joins the names, abbreviating a long list with "and N more". */
     public static String quoteNames(List<String> names) {
-        return names.stream().limit(LISTED_NAMES_MAX).map(name -> '"' + name + '"').collect(Collectors.joining(", "))
+        return names.stream()
+                        .limit(LISTED_NAMES_MAX)
+                        .map(name -> '"' + name + '"')
+                        .collect(Collectors.joining(", "))
                 + (names.size() > LISTED_NAMES_MAX ? " and " + (names.size() - LISTED_NAMES_MAX) + " more" : "");
     }
 }

@@ -60,7 +60,9 @@ public final class EmptyLabelMerger {
      * @param append executes a command to completion, even if it needs several log entries
      */
     public EmptyLabelMerger(
-            Supplier<StateView> latestView, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier isLeader) {
+            Supplier<StateView> latestView,
+            Function<Command, CompletableFuture<Outcome>> append,
+            BooleanSupplier isLeader) {
         this.latestView = latestView;
         this.append = append;
         this.isLeader = isLeader;
@@ -116,7 +118,9 @@ public final class EmptyLabelMerger {
     private void mergeSeries(GroupingKey key, MetricFamily family, long familyHash, List<Long> seriesHashes) {
         Set<Long> selectedHashes = Set.copyOf(seriesHashes);
         SeriesChangeBuilder change = new SeriesChangeBuilder(key);
-        change.addMatching(family, metric -> Aggregation.hasEmptyLabel(metric) && selectedHashes.contains(hashSeries(familyHash, metric)));
+        change.addMatching(
+                family,
+                metric -> Aggregation.hasEmptyLabel(metric) && selectedHashes.contains(hashSeries(familyHash, metric)));
         Optional<Outcome.Rejected> refusal = Outcome.Rejected.from(
                 append.apply(change.build(Command.SeriesAction.MERGE)).join());
         if (refusal.isEmpty()) {

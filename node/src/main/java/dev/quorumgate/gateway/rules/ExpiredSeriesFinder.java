@@ -20,8 +20,9 @@ final class ExpiredSeriesFinder {
                 LongPredicate isExpired = rules.seriesExpiryPredicate(family, ttl);
                 SeriesTree tree = family.tree();
                 if (tree != null) {
-                    expired.addMatching(tree.filterByRenewalTime(isExpired).asFamily(family.metadata()), metric -> true);
-                // Alerts need even an old success timestamp.
+                    expired.addMatching(
+                            tree.filterByRenewalTime(isExpired).asFamily(family.metadata()), metric -> true);
+                    // Alerts need even an old success timestamp.
                 } else if (isExpired.test(0) && !RunFamilies.isRunFamily(family.name())) {
                     expired.addFamily(family.family());
                 }

@@ -26,7 +26,9 @@ import org.slf4j.LoggerFactory;
  * process. Not thread-safe.
  */
 public record GaugeSumRecounter(
-        Supplier<StateView> latestView, Function<Command, CompletableFuture<Outcome>> append, BooleanSupplier isLeader) {
+        Supplier<StateView> latestView,
+        Function<Command, CompletableFuture<Outcome>> append,
+        BooleanSupplier isLeader) {
     public static final long INTERVAL_MILLIS = 10_000;
 
     private static final Logger logger = LoggerFactory.getLogger(GaugeSumRecounter.class);

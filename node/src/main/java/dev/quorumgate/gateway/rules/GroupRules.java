@@ -46,7 +46,8 @@ public record GroupRules(List<AppliedRule> appliedRules, Optional<Instant> expir
             }
         }
         // The leader advances the expiry clock every few seconds, so the last log entry is recent.
-        Instant lastEntryTime = Instant.ofEpochSecond(0, view.position().timeNanos()).truncatedTo(ChronoUnit.SECONDS);
+        Instant lastEntryTime =
+                Instant.ofEpochSecond(0, view.position().timeNanos()).truncatedTo(ChronoUnit.SECONDS);
         return new GroupRules(
                 appliedRules,
                 view.rules().timeUntilExpiry(group).map(remaining -> lastEntryTime.plusSeconds(remaining.toSeconds())),

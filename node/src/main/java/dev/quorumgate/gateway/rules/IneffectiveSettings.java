@@ -53,8 +53,8 @@ public final class IneffectiveSettings {
 
     private void checkRule(Rule rule, String ruleSuffix) {
         rule.expiry()
-                .filter(expiry -> expiry.ttl().isZero()
-                        && !expiry.keepPushTime().equals(RulesParser.KEEP_PUSH_TIME_DEFAULT_MIN))
+                .filter(expiry ->
+                        expiry.ttl().isZero() && !expiry.keepPushTime().equals(RulesParser.KEEP_PUSH_TIME_DEFAULT_MIN))
                 .ifPresent(any ->
                         warnings.add("keep_push_time" + ruleSuffix + "has no effect, because its groups never expire"));
         if (rule.eachGroup().orElse(false)
@@ -68,8 +68,8 @@ public final class IneffectiveSettings {
             rule.selector().matchers().stream()
                     .filter(matcher -> !matcher.name().equals(GroupingKey.JOB) && !matcher.matches(""))
                     .findFirst()
-                    .ifPresent(matcher ->
-                            warnings.add("resource_labels" + ruleSuffix + "has no effect, because an export has no label "
+                    .ifPresent(matcher -> warnings.add(
+                            "resource_labels" + ruleSuffix + "has no effect, because an export has no label "
                                     + matcher.name() + " until a rule adds it; match only the job"));
         }
         rule.failedWhen()
@@ -100,26 +100,30 @@ public final class IneffectiveSettings {
      * the labels that the client sends, before any are dropped.
      */
     private void checkAccess(Rule rule, List<Grant> access, int ruleNumber) {
-        Set<String> droppedLabels = rule.aggregation().map(Aggregation::droppedLabels).orElse(Set.of());
+        Set<String> droppedLabels =
+                rule.aggregation().map(Aggregation::droppedLabels).orElse(Set.of());
         for (Grant grant : access) {
             if (excludesJob(grant.selector(), rule.selector()) || excludesJob(rule.selector(), grant.selector())) {
                 continue;
             }
             grant.selector().matchers().stream()
-                    .filter(matcher ->
-                            droppedLabels.contains(matcher.name()) && !matcher.matches("") && grant.allows(Permission.PUSH))
+                    .filter(matcher -> droppedLabels.contains(matcher.name())
+                            && !matcher.matches("")
+                            && grant.allows(Permission.PUSH))
                     .forEach(matcher -> warnings.add("drop_labels of rule " + ruleNumber + " removes " + matcher.name()
                             + ", so user \"" + grant.user() + "\" adds to totals outside its own groups"));
             grant.selector().matchers().stream()
                     .filter(matcher -> rule.runLabels().orElse(List.of()).contains(matcher.name()))
-                    .forEach(matcher -> warnings.add("run_labels of rule " + ruleNumber + " leaves out " + matcher.name()
-                            + ", so the groups of user \"" + grant.user()
-                            + "\" share a check with others, and they clear each other's failures"));
+                    .forEach(
+                            matcher -> warnings.add("run_labels of rule " + ruleNumber + " leaves out " + matcher.name()
+                                    + ", so the groups of user \"" + grant.user()
+                                    + "\" share a check with others, and they clear each other's failures"));
         }
     }
 
     private static boolean excludesJob(GroupSelector selector, GroupSelector jobSelector) {
-        return jobSelector.exactJobName()
+        return jobSelector
+                .exactJobName()
                 .filter(job -> selector.matchers().stream()
                         .anyMatch(matcher -> matcher.name().equals(GroupingKey.JOB) && !matcher.matches(job)))
                 .isPresent();

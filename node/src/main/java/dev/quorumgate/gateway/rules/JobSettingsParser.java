@@ -48,7 +48,8 @@ public final class JobSettingsParser {
     public static JobSettings parse(Map<String, List<String>> parameters) {
         for (Map.Entry<String, String> suggestion : NAME_SUGGESTIONS) {
             if (parameters.containsKey(suggestion.getKey())) {
-                throw new IllegalArgumentException("write " + suggestion.getValue() + " instead of " + suggestion.getKey());
+                throw new IllegalArgumentException(
+                        "write " + suggestion.getValue() + " instead of " + suggestion.getKey());
             }
         }
         JobSettingsParser parser = new JobSettingsParser(parameters);
@@ -79,14 +80,16 @@ public final class JobSettingsParser {
                 .distinct()
                 .sorted()
                 .toList();
-        return names.stream().allMatch(name -> RuleValueParser.parseRunLabel(name).isPresent())
+        return names.stream()
+                        .allMatch(name -> RuleValueParser.parseRunLabel(name).isPresent())
                 ? Optional.of(names)
                 : Optional.empty();
     }
 
     private Optional<ScheduleSpec> parseSchedule() {
         Optional<String> zone = parseParameter("timezone", RuleValueParser::findZoneId, RuleValueParser.EXPECTED_ZONE);
-        Optional<ScheduleSpec> intervalSpec = parseDuration("expected_every", "never").map(ScheduleSpec::ofInterval);
+        Optional<ScheduleSpec> intervalSpec =
+                parseDuration("expected_every", "never").map(ScheduleSpec::ofInterval);
         if (!parameters.containsKey("schedule")) {
             if (zone.isPresent()) {
                 throw new IllegalArgumentException("timezone needs schedule in the same ping");
@@ -98,7 +101,8 @@ public final class JobSettingsParser {
                     + " characters, or expected_every");
         }
         try {
-            return Optional.of(ScheduleSpec.ofCron(Cron.parse(readParameter("schedule")).toString(), zone.orElse("UTC")));
+            return Optional.of(
+                    ScheduleSpec.ofCron(Cron.parse(readParameter("schedule")).toString(), zone.orElse("UTC")));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("schedule: " + e.getMessage(), e);
         }

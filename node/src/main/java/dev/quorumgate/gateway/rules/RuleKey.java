@@ -87,9 +87,11 @@ public enum RuleKey {
         return switch (this) {
             case EXPIRY -> describe(rule.expiry().orElseThrow());
             case SERIES_EXPIRY ->
-                List.of("expire_series_after: " + formatDurationOrNever(rule.seriesExpiry().orElseThrow()));
+                List.of("expire_series_after: "
+                        + formatDurationOrNever(rule.seriesExpiry().orElseThrow()));
             case TIMING -> describe(rule.schedule().orElseThrow());
-            case GRACE -> List.of("grace: " + Quantities.formatShortDuration(rule.grace().orElseThrow()));
+            case GRACE ->
+                List.of("grace: " + Quantities.formatShortDuration(rule.grace().orElseThrow()));
             case EACH_GROUP -> List.of("each_group: " + rule.eachGroup().orElseThrow());
             case FAILED_WHEN ->
                 List.of("failed_when: "

@@ -146,7 +146,9 @@ final class RuleValueParser {
                 .orElseThrow();
         return new FailureCondition(
                 match.group(1),
-                match.group(2).isEmpty() ? GroupSelector.ALL : SelectorParser.parseGroupSelector(List.of(match.group(2))),
+                match.group(2).isEmpty()
+                        ? GroupSelector.ALL
+                        : SelectorParser.parseGroupSelector(List.of(match.group(2))),
                 comparison,
                 Double.parseDouble(match.group(4)),
                 String.join(" ", match.group(1) + match.group(2), match.group(3), match.group(4)));

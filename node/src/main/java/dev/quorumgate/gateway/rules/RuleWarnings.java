@@ -29,7 +29,8 @@ public final class RuleWarnings {
         if (newRules.access().isEmpty() && !oldRules.access().isEmpty()) {
             warnings.add("the file has no access section any more, so every client has all permissions");
         }
-        if (!newRules.access().isEmpty() && newRules.access().stream().noneMatch(grant -> grant.allows(Permission.SCRAPE))) {
+        if (!newRules.access().isEmpty()
+                && newRules.access().stream().noneMatch(grant -> grant.allows(Permission.SCRAPE))) {
             warnings.add("no user may scrape, so Prometheus gets 403");
         }
         checkUsers(AccessUserCheck.of(oldRules), AccessUserCheck.of(newRules), authByMember, warnings);
@@ -54,7 +55,8 @@ public final class RuleWarnings {
         List<String> addedUsers = newUsers.namedUsers().stream()
                 .filter(user -> !oldUsers.users().contains(user))
                 .toList();
-        if (!addedUsers.isEmpty() && authByMember.values().stream().anyMatch(AuthenticationConfig::usesCertificateNames)) {
+        if (!addedUsers.isEmpty()
+                && authByMember.values().stream().anyMatch(AuthenticationConfig::usesCertificateNames)) {
             warnings.add("the nodes do not know which client certificates exist; check the spelling of "
                     + AccessUserCheck.quoteNames(addedUsers) + " against their common names and alternative names");
         }

@@ -123,8 +123,10 @@ public final class RulesParser {
 
     private static Rules parseDocument(String text, YamlMapping root) {
         root.validateKeys(List.of(RULES, ACCESS));
-        Rules rules =
-                new Rules(text, parseEntries(root, RULES, RulesParser::parseRule), parseEntries(root, ACCESS, RulesParser::parseGrant));
+        Rules rules = new Rules(
+                text,
+                parseEntries(root, RULES, RulesParser::parseRule),
+                parseEntries(root, ACCESS, RulesParser::parseGrant));
         if (root.hasList(ACCESS) && root.readMappings(ACCESS).isEmpty()) {
             root.reject(ACCESS, "expected at least one user; remove the section to allow everything");
         }
@@ -168,7 +170,8 @@ public final class RulesParser {
                 parseList(entry, LEVELS, "metrics", RuleValueParser::parseMetricPattern),
                 entry.readScalar(MAX_DURATION).flatMap(RuleValueParser::parsePositiveDuration),
                 entry.readScalar(FAIL_AFTER)
-                        .flatMap(text -> text.parse(RuleValueParser::parseFailureCount, RuleValueParser.EXPECTED_FAILURE_COUNT)),
+                        .flatMap(text ->
+                                text.parse(RuleValueParser::parseFailureCount, RuleValueParser.EXPECTED_FAILURE_COUNT)),
                 entry.readScalar(LAST_SUCCESS).flatMap(RuleValueParser::parseMetricName),
                 parseAlertLabels(entry),
                 parseList(
@@ -191,7 +194,8 @@ public final class RulesParser {
         if (entry.hasKey(KEEP_PUSH_TIME) && !entry.hasKey(EXPIRE_AFTER)) {
             entry.reject(KEEP_PUSH_TIME, "this key needs expire_after in the same rule");
         }
-        Optional<Duration> keepPushTime = entry.readScalar(KEEP_PUSH_TIME).flatMap(RuleValueParser::parseDurationOrZero);
+        Optional<Duration> keepPushTime =
+                entry.readScalar(KEEP_PUSH_TIME).flatMap(RuleValueParser::parseDurationOrZero);
         return entry.readScalar(EXPIRE_AFTER)
                 .flatMap(RuleValueParser::parseDurationOrNever)
                 .map(ttl -> new Rule.Expiry(
@@ -208,7 +212,8 @@ public final class RulesParser {
         if (entry.hasList(SCHEDULE) && entry.readScalarList(SCHEDULE).isEmpty()) {
             entry.reject(SCHEDULE, "expected at least one line");
         }
-        String zone = entry.readScalar(TIMEZONE).flatMap(RuleValueParser::parseZone).orElse("UTC");
+        String zone =
+                entry.readScalar(TIMEZONE).flatMap(RuleValueParser::parseZone).orElse("UTC");
         return Optional.of(readScalarOrList(entry, SCHEDULE))
                 .filter(lines -> !lines.isEmpty())
                 .flatMap(RuleValueParser::parseCron)
@@ -265,7 +270,9 @@ public final class RulesParser {
         Set<String> droppedLabels = readScalarOrList(entry, DROP_LABELS).stream()
                 .flatMap(text -> RuleValueParser.parseDroppedLabel(text).stream())
                 .collect(Collectors.toSet());
-        return entry.hasKey(AGGREGATE) ? Optional.of(new Aggregation(isEnabled, gauges, droppedLabels)) : Optional.empty();
+        return entry.hasKey(AGGREGATE)
+                ? Optional.of(new Aggregation(isEnabled, gauges, droppedLabels))
+                : Optional.empty();
     }
 
     private static Optional<List<String>> parseResourceLabels(YamlMapping entry) {
@@ -274,7 +281,9 @@ public final class RulesParser {
     }
 
     private static List<YamlMapping.Scalar> readScalarOrList(YamlMapping entry, String key) {
-        return entry.hasList(key) ? entry.readScalarList(key) : entry.readScalar(key).stream().toList();
+        return entry.hasList(key)
+                ? entry.readScalarList(key)
+                : entry.readScalar(key).stream().toList();
     }
 
     private static Grant parseGrant(YamlMapping entry) {

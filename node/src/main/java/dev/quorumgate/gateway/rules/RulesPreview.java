@@ -118,7 +118,8 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
     private static Set<GroupingKey> findPushableKeys(StateView view, Rules rules) throws SelectorTooExpensiveException {
         Set<GroupingKey> keys = new HashSet<>();
         for (Grant grant : rules.access()) {
-            List<Group> groups = findUnexpiredGroups(view, grant.selector()); // for every grant, to reject slow patterns
+            List<Group> groups =
+                    findUnexpiredGroups(view, grant.selector()); // for every grant, to reject slow patterns
             if (grant.allows(Permission.PUSH)) {
                 groups.forEach(group -> keys.add(group.key()));
             }
@@ -148,7 +149,8 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
         return false;
     }
 
-    private static List<Group> findUnexpiredGroups(StateView view, GroupSelector selector) throws SelectorTooExpensiveException {
+    private static List<Group> findUnexpiredGroups(StateView view, GroupSelector selector)
+            throws SelectorTooExpensiveException {
         return Selection.forCommand(selector).selectFrom(view.byKey()).stream()
                 .filter(group -> !group.isExpired())
                 .toList();

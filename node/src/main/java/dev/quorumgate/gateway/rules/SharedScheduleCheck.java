@@ -72,7 +72,8 @@ public final class SharedScheduleCheck {
 
     private static boolean sharesScheduleByDefault(GroupingKey key, Rules rules) {
         return rules.findSetting(key, Rule::eachGroup, SelectorMatcher.DIRECT).isEmpty()
-                && rules.findSetting(key, Rule::runLabels, SelectorMatcher.DIRECT).isEmpty();
+                && rules.findSetting(key, Rule::runLabels, SelectorMatcher.DIRECT)
+                        .isEmpty();
     }
 
     /**
@@ -91,14 +92,17 @@ public final class SharedScheduleCheck {
 
     private static Stream<String> findGeneratedLabels(GroupingKey key) {
         List<Label> checkLabels = KeyPatterns.toCheckKey(key).labels();
-        return key.labels().stream().filter(label -> !checkLabels.contains(label)).map(Label::name);
+        return key.labels().stream()
+                .filter(label -> !checkLabels.contains(label))
+                .map(Label::name);
     }
 
     private static String formatWarning(int ruleNumber, GroupingKey firstKey, GroupingKey secondKey) {
         List<String> generatedLabels = Stream.concat(findGeneratedLabels(firstKey), findGeneratedLabels(secondKey))
                 .distinct()
                 .toList();
-        String advice = KeyPatterns.withoutLabels(firstKey, generatedLabels).equals(KeyPatterns.withoutLabels(secondKey, generatedLabels))
+        String advice = KeyPatterns.withoutLabels(firstKey, generatedLabels)
+                        .equals(KeyPatterns.withoutLabels(secondKey, generatedLabels))
                 ? "give each a rule of its own"
                 : "add run_labels: " + generatedLabels;
         List<String> varyingLabels = Stream.concat(firstKey.labels().stream(), secondKey.labels().stream())

@@ -101,7 +101,8 @@ final class UnknownLabels {
 
     private List<String> formatFindings(String absenceClause) {
         return missingNames.stream()
-                .map(name -> "names the label " + GoQuote.quote(name) + ", which " + absenceClause + suggestLabels(name))
+                .map(name ->
+                        "names the label " + GoQuote.quote(name) + ", which " + absenceClause + suggestLabels(name))
                 .toList();
     }
 
@@ -112,7 +113,8 @@ final class UnknownLabels {
     private String suggestLabels(String name) {
         List<String> similar = seenNames.stream()
                 .filter(candidate -> candidate.contains(name)
-                        || SpellingSuggestions.findLikelyMatch(name, List.of(candidate)).isPresent())
+                        || SpellingSuggestions.findLikelyMatch(name, List.of(candidate))
+                                .isPresent())
                 .toList();
         if (!similar.isEmpty()) {
             return "; did you mean " + quoteNames(similar, " or ") + "?";

@@ -38,8 +38,9 @@ public final class UnmonitoredJobs {
             List<String> lostSettings = listMonitoringSettings(oldRules, key);
             if (!lostSettings.isEmpty()) {
                 lostSettings.removeAll(listMonitoringSettings(newRules, key));
-                lostSettings.forEach(setting ->
-                        jobsByLostSetting.computeIfAbsent(setting, any -> new TreeSet<>()).add(key.job()));
+                lostSettings.forEach(setting -> jobsByLostSetting
+                        .computeIfAbsent(setting, any -> new TreeSet<>())
+                        .add(key.job()));
             }
         }
         return jobsByLostSetting.entrySet().stream()

@@ -11,10 +11,17 @@ import java.util.Optional;
  *
  * @param daysFromEnd the days counted from the end of the month, where 1 is the last day
  * @param weekdays the days of the week, where 1 is Monday
- * @param matchesEitherDayField true if a date needs to match only the day of the month or the day of the week, rather than both
+ * @param matchesEitherDayField true if a date needs to match only the day of the month or the day of the week, rather
+ *     than both
  */
 record CalendarLine(
-        long minutes, long hours, long days, long daysFromEnd, long months, long weekdays, boolean matchesEitherDayField) {
+        long minutes,
+        long hours,
+        long days,
+        long daysFromEnd,
+        long months,
+        long weekdays,
+        boolean matchesEitherDayField) {
     /**
      * How far ahead to search for a matching date. February 29 falls on every day of the week within this many years.
      */
@@ -49,10 +56,11 @@ record CalendarLine(
     }
 
     private boolean matchesDate(LocalDate date) {
-        boolean dayMatches =
-                isBitSet(days, date.getDayOfMonth()) || isBitSet(daysFromEnd, date.lengthOfMonth() + 1 - date.getDayOfMonth());
+        boolean dayMatches = isBitSet(days, date.getDayOfMonth())
+                || isBitSet(daysFromEnd, date.lengthOfMonth() + 1 - date.getDayOfMonth());
         boolean weekdayMatches = isBitSet(weekdays, date.getDayOfWeek().getValue());
-        return isBitSet(months, date.getMonthValue()) && (matchesEitherDayField ? dayMatches || weekdayMatches : dayMatches && weekdayMatches);
+        return isBitSet(months, date.getMonthValue())
+                && (matchesEitherDayField ? dayMatches || weekdayMatches : dayMatches && weekdayMatches);
     }
 
     private static boolean isBitSet(long bits, int value) {

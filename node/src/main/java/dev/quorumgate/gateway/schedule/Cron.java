@@ -41,7 +41,9 @@ public final class Cron {
 
     private static CalendarLine parseLine(String text) {
         String normalized = text.toLowerCase(Locale.ROOT).replaceFirst("^oncalendar ?= ?", "");
-        CalendarLine line = OnCalendarLine.looksLikeSystemdSyntax(normalized) ? OnCalendarLine.parse(normalized) : CrontabLine.parse(normalized);
+        CalendarLine line = OnCalendarLine.looksLikeSystemdSyntax(normalized)
+                ? OnCalendarLine.parse(normalized)
+                : CrontabLine.parse(normalized);
         if (!line.hasOccurrence()) {
             throw new IllegalArgumentException("this day does not occur in these months");
         }

@@ -48,7 +48,8 @@ public record CronSchedule(Cron cron, ZoneId zone) implements Schedule {
             boolean exists = firstOccurrence.toLocalDateTime().equals(local);
             if ((exists || skipped >= SKIPPED_TIMES_MAX) && firstOccurrence.toEpochSecond() > time) {
                 long lastOccurrence = firstOccurrence.withLaterOffsetAtOverlap().toEpochSecond();
-                return new DueTime(firstOccurrence.toEpochSecond(), lastOccurrence, lastOccurrence + DEFAULT_GRACE.toSeconds());
+                return new DueTime(
+                        firstOccurrence.toEpochSecond(), lastOccurrence, lastOccurrence + DEFAULT_GRACE.toSeconds());
             }
         }
     }

@@ -62,7 +62,7 @@ final class CrontabLine {
                 String step = range.group(3);
                 int from = range.group(1) == null ? min : parseValue(range.group(1));
                 int defaultEnd = range.group(1) == null || step != null ? max : from;
-int to = range.group(2) != null ? parseValue(range.group(2)) : defaultEnd;
+                int to = range.group(2) != null ? parseValue(range.group(2)) : defaultEnd;
                 to = this == WEEKDAY && to == 0 && from > 0 ? SUNDAY : to;
                 int stepSize = step == null ? 1 : Integer.parseInt(step);
                 if (to < from || stepSize == 0 || stepSize > max + 1) {
@@ -85,9 +85,10 @@ int to = range.group(2) != null ? parseValue(range.group(2)) : defaultEnd;
         }
 
         private IllegalArgumentException invalidValueError(String item) {
-            return new IllegalArgumentException("'" + Utf16.truncate(item, 20) + "' is not a valid " + displayName + "; write "
-                    + min + " to " + max + (names.isEmpty() ? "" : ", a name such as " + names.substring(4, 7))
-                    + ", a rising range, a list, or a step up to */" + (max + 1));
+            return new IllegalArgumentException(
+                    "'" + Utf16.truncate(item, 20) + "' is not a valid " + displayName + "; write "
+                            + min + " to " + max + (names.isEmpty() ? "" : ", a name such as " + names.substring(4, 7))
+                            + ", a rising range, a list, or a step up to */" + (max + 1));
         }
     }
 

@@ -57,6 +57,8 @@ final class DstTransitions {
     static long maxShiftBetween(long from, long to) {
         int index = Arrays.binarySearch(TRANSITION_TIMES, from);
         int nextIndex = index >= 0 ? index : -1 - index;
-        return nextIndex < TRANSITION_TIMES.length && TRANSITION_TIMES[nextIndex] <= to ? Duration.ofHours(1).toSeconds() : 0;
+        return nextIndex < TRANSITION_TIMES.length && TRANSITION_TIMES[nextIndex] <= to
+                ? Duration.ofHours(1).toSeconds()
+                : 0;
     }
 }

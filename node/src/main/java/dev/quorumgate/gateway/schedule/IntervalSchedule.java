@@ -16,9 +16,8 @@ public record IntervalSchedule(Duration interval) implements Schedule {
                 ? Duration.ofSeconds(longestGap)
                 : typicalInterval;
         // Round, so that a nightly job gets a one-day interval even if its gap was a second shorter.
-        ChronoUnit unit = gap.toHours() >= 6
-                ? ChronoUnit.HOURS
-                : gap.toSeconds() >= 55 ? ChronoUnit.MINUTES : ChronoUnit.SECONDS;
+        ChronoUnit unit =
+                gap.toHours() >= 6 ? ChronoUnit.HOURS : gap.toSeconds() >= 55 ? ChronoUnit.MINUTES : ChronoUnit.SECONDS;
         return new IntervalSchedule(gap.plus(unit.getDuration().dividedBy(2)).truncatedTo(unit));
     }
 

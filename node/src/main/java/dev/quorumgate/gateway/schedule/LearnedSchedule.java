@@ -81,7 +81,9 @@ public final class LearnedSchedule implements Schedule {
         } else if (followsCalendar) {
             this.allowedGap = similarLengths[similarLengths.length - 1];
         } else {
-            this.allowedGap = Math.max(interval, median(similarLengths) + 2 * spread + RELIABLE_SAMPLE_SIZE * spread / similarLengths.length);
+            this.allowedGap = Math.max(
+                    interval,
+                    median(similarLengths) + 2 * spread + RELIABLE_SAMPLE_SIZE * spread / similarLengths.length);
         }
     }
 
@@ -133,8 +135,8 @@ public final class LearnedSchedule implements Schedule {
     }
 
     /**
-     * Returns the length of the gap before the given run if it is below {@link #SLOWDOWN_GAP_MAX}, otherwise 0. A job that has
-     * just slowed down may continue at that interval.
+     * Returns the length of the gap before the given run if it is below {@link #SLOWDOWN_GAP_MAX}, otherwise 0. A job
+     * that has just slowed down may continue at that interval.
      */
     private long findShortGapBefore(long runTime) {
         for (int i = allGaps.size() - 1; i >= 0 && allGaps.get(i).end() >= runTime; i--) {

@@ -57,7 +57,8 @@ final class OnCalendarLine {
      */
     static CalendarLine parse(String text) {
         String firstWord = text.split(" ", -1)[0];
-        Matcher line = LINE.matcher(SHORTHANDS.getOrDefault(firstWord, firstWord) + text.substring(firstWord.length()) + " ");
+        Matcher line =
+                LINE.matcher(SHORTHANDS.getOrDefault(firstWord, firstWord) + text.substring(firstWord.length()) + " ");
         if (!line.matches()) {
             throw new IllegalArgumentException(
                     "expected systemd's days of the week, date and time, such as 'Mon..Fri *-*-* 03:00'");
@@ -69,8 +70,8 @@ final class OnCalendarLine {
             throw new IllegalArgumentException("a schedule repeats forever, so its year must be *");
         }
         parseField(fieldOrDefault(line, "second", "0"), 0, 59, false);
-        boolean isFromEnd =
-                fieldOrDefault(line, "end", "-").equals("~") && !line.group("day").equals("*");
+        boolean isFromEnd = fieldOrDefault(line, "end", "-").equals("~")
+                && !line.group("day").equals("*");
         long days = parseField(fieldOrDefault(line, "day", "*"), 1, isFromEnd ? 28 : 31, isFromEnd);
         return new CalendarLine(
                 parseField(fieldOrDefault(line, "minute", "0"), 0, 59, false),
@@ -113,8 +114,9 @@ final class OnCalendarLine {
     }
 
     private static IllegalArgumentException invalidValueError(String item, int min, int max) {
-        return new IllegalArgumentException("systemd does not accept '" + Utf16.truncate(item, 20) + "' there; write *, "
-                + min + " to " + max + ", a list, a rising range such as 1..5, or a step such as " + min + "/5");
+        return new IllegalArgumentException(
+                "systemd does not accept '" + Utf16.truncate(item, 20) + "' there; write *, " + min + " to " + max
+                        + ", a list, a rising range such as 1..5, or a step such as " + min + "/5");
     }
 
     private static long parseWeekdays(String text) {
@@ -136,8 +138,8 @@ final class OnCalendarLine {
                 .filter(day -> day.name().equalsIgnoreCase(name)
                         || day.name().substring(0, 3).equalsIgnoreCase(name))
                 .findAny()
-                .orElseThrow(() ->
-                        new IllegalArgumentException("'" + Utf16.truncate(name, 20) + "' is not a valid day of the week"))
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "'" + Utf16.truncate(name, 20) + "' is not a valid day of the week"))
                 .getValue();
     }
 }

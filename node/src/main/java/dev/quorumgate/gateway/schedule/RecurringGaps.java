@@ -72,7 +72,9 @@ final class RecurringGaps {
     private long predictGapEnd(long from, long to, Period period) {
         List<Long> ends = new ArrayList<>();
         for (int i = 1;
-                i <= PERIODS_MAX && ends.size() < PERIODS_COMPARED && from - i * period.seconds + period.variation >= firstPush;
+                i <= PERIODS_MAX
+                        && ends.size() < PERIODS_COMPARED
+                        && from - i * period.seconds + period.variation >= firstPush;
                 i++) {
             projectEarlierGapEnd(from, to, period, i * period.seconds).ifPresent(ends::add);
         }

@@ -67,7 +67,8 @@ final class DeflateChunk implements EncodedChunk {
             size += deflater.deflate(out, size, out.length - size, Deflater.FULL_FLUSH);
             if (size < out.length) {
                 byte[] trailingBytes = Arrays.copyOfRange(data, Math.max(0, length - DICTIONARY_BYTES), length);
-                return new DeflateChunk(Arrays.copyOf(out, size), length, (int) crc.getValue(), dictionary, trailingBytes);
+                return new DeflateChunk(
+                        Arrays.copyOf(out, size), length, (int) crc.getValue(), dictionary, trailingBytes);
             }
             out = Arrays.copyOf(out, out.length * 2);
         }

@@ -14,20 +14,26 @@ import java.util.function.Predicate;
  *
  * @param name the family name as the scraper sees it, after escaping
  */
-record ExposedFamily(String name, Optional<MetricFamily> nodeFamily, Optional<FamilyIndexEntry> pushedFamily, ScrapeBlocks blocks) {
+record ExposedFamily(
+        String name, Optional<MetricFamily> nodeFamily, Optional<FamilyIndexEntry> pushedFamily, ScrapeBlocks blocks) {
     MetricType type() {
-        return nodeFamily.map(MetricFamily::type)
+        return nodeFamily
+                .map(MetricFamily::type)
                 .or(() -> pushedFamily.map(FamilyIndexEntry::type))
                 .orElseThrow();
     }
 
     Optional<String> help() {
-        return nodeFamily.isPresent() ? nodeFamily.get().metadata().help() : pushedFamily.flatMap(FamilyIndexEntry::help);
+        return nodeFamily.isPresent()
+                ? nodeFamily.get().metadata().help()
+                : pushedFamily.flatMap(FamilyIndexEntry::help);
     }
 
     /** Returns the family's unit, or empty if it has none or the unit would make scrapers reject the whole response. */
     Optional<String> unit() {
-        Optional<String> unit = nodeFamily.isPresent() ? nodeFamily.get().metadata().unit() : pushedFamily.flatMap(FamilyIndexEntry::unit);
+        Optional<String> unit = nodeFamily.isPresent()
+                ? nodeFamily.get().metadata().unit()
+                : pushedFamily.flatMap(FamilyIndexEntry::unit);
         return unit.filter(text -> OpenMetricsRules.isValidUnit(name, type(), text));
     }
 
@@ -39,12 +45,14 @@ record ExposedFamily(String name, Optional<MetricFamily> nodeFamily, Optional<Fa
     /** Returns whether the family's name, or one of its sample names, collides with another family. */
     boolean hasNameCollision(OpenMetricsRules.TypeLookup otherFamilies) {
         return isNameTaken(name, otherFamilies)
-                || (type().hasSumAndCount() && (isNameTaken(name + "_sum", otherFamilies) || isNameTaken(name + "_count", otherFamilies)))
+                || (type().hasSumAndCount()
+                        && (isNameTaken(name + "_sum", otherFamilies) || isNameTaken(name + "_count", otherFamilies)))
                 || (type().hasBuckets() && isNameTaken(name + "_bucket", otherFamilies));
     }
 
     private static boolean isNameTaken(String sampleName, OpenMetricsRules.TypeLookup otherFamilies) {
-        return otherFamilies.of(sampleName).isPresent() || OpenMetricsRules.isSumCountOrBucket(sampleName, otherFamilies);
+        return otherFamilies.of(sampleName).isPresent()
+                || OpenMetricsRules.isSumCountOrBucket(sampleName, otherFamilies);
     }
 
     /** Returns whether any pushed label name is outside Prometheus's legacy character set, and so may need escaping. */
@@ -56,7 +64,8 @@ record ExposedFamily(String name, Optional<MetricFamily> nodeFamily, Optional<Fa
     boolean isAllowedInOpenMetrics() {
         return !OpenMetricsRules.restrictsValues(
                         pushedFamily.map(FamilyIndexEntry::name).orElse(name), type())
-                || (nodeFamily.map(family -> OpenMetricsRules.hasValidValues(family, type()))
+                || (nodeFamily
+                                .map(family -> OpenMetricsRules.hasValidValues(family, type()))
                                 .orElse(true)
                         && allBlocksMatch(ScrapeBlock::isAllowedInOpenMetrics));
     }

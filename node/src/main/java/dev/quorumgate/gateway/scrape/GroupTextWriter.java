@@ -17,8 +17,8 @@ public final class GroupTextWriter {
     /** Streams the group's metrics to {@code out} as they are rendered. Does not close the stream. */
     public static void write(Group group, OutputStream out) throws IOException {
         try (ResponseSink sink = new ResponseSink(out)) {
-            ByteBuilder buffer =
-                    ByteBuilder.withDrain(ScrapeOutput.CHUNK_BYTES, chunk -> sink.append(chunk.array(), chunk.length()));
+            ByteBuilder buffer = ByteBuilder.withDrain(
+                    ScrapeOutput.CHUNK_BYTES, chunk -> sink.append(chunk.array(), chunk.length()));
             for (String name : group.familyNames()) {
                 MetricFamily family = group.metrics(name);
                 FamilyMetadata metadata = family.metadata();

@@ -51,7 +51,8 @@ final class GzipSink extends CompressingSink {
     @Override
     void writeBuffered(ByteBuilder data) {
         super.writeBuffered(data);
-        dictionary = DeflateChunk.NO_DICTIONARY; // buffered data may include node metrics, which change with every scrape
+        dictionary =
+                DeflateChunk.NO_DICTIONARY; // buffered data may include node metrics, which change with every scrape
     }
 
     @Override

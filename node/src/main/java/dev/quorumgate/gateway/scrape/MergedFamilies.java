@@ -115,15 +115,18 @@ final class MergedFamilies {
                     continue;
                 }
                 while (!pendingNodeFamilies.isEmpty()
-                        && CodePointOrder.INSTANCE.compare(pendingNodeFamilies.element().name(), name) < 0) {
+                        && CodePointOrder.INSTANCE.compare(
+                                        pendingNodeFamilies.element().name(), name)
+                                < 0) {
                     action.accept(exposeNodeFamily(pendingNodeFamilies.remove()), position++);
                 }
-                Optional<MetricFamily> nodeFamily =
-                        !pendingNodeFamilies.isEmpty() && pendingNodeFamilies.element().name().equals(name)
-                                ? Optional.of(pendingNodeFamilies.remove())
-                                : Optional.empty();
+                Optional<MetricFamily> nodeFamily = !pendingNodeFamilies.isEmpty()
+                                && pendingNodeFamilies.element().name().equals(name)
+                        ? Optional.of(pendingNodeFamilies.remove())
+                        : Optional.empty();
                 action.accept(
-                        new ExposedFamily(escaping.escapeMetricName(name), nodeFamily, Optional.of(leaf.value(i)), blocks),
+                        new ExposedFamily(
+                                escaping.escapeMetricName(name), nodeFamily, Optional.of(leaf.value(i)), blocks),
                         position++);
             }
         }
@@ -158,8 +161,8 @@ final class MergedFamilies {
      * a name that needs no escaping wins, and otherwise the first name in scrape order.
      */
     private void checkNames(Optional<HashedKeys> escapedNames, boolean isOpenMetrics) {
-        OpenMetricsRules.TypeLookup types =
-                name -> findTypeByUnescapedName(name).or(() -> escapedNames.flatMap(takenNames -> findTypeByEscapedName(takenNames, name)));
+        OpenMetricsRules.TypeLookup types = name -> findTypeByUnescapedName(name)
+                .or(() -> escapedNames.flatMap(takenNames -> findTypeByEscapedName(takenNames, name)));
         escapedNames.ifPresent(takenNames -> forEachIncludingColliding((family, position) -> {
             if (family.isNameEscaped() && family.hasNameCollision(types)) {
                 collidingPositions.set(position);
@@ -182,7 +185,9 @@ final class MergedFamilies {
     }
 
     private static Optional<MetricType> findTypeByEscapedName(HashedKeys takenNames, String name) {
-        return TYPES.stream().filter(type -> takenNames.contains(hashNameAndType(name, type))).findAny();
+        return TYPES.stream()
+                .filter(type -> takenNames.contains(hashNameAndType(name, type)))
+                .findAny();
     }
 
     private static long hashNameAndType(String name, MetricType type) {

@@ -33,7 +33,11 @@ public final class Scrape {
      * @param nodeFamilies the node's own metric families, with unique names
      * @param requestedFormat the format that the scraper requested
      */
-    public Scrape(StateView view, Collection<MetricFamily> nodeFamilies, ExpositionFormat requestedFormat, ScrapeCache cache) {
+    public Scrape(
+            StateView view,
+            Collection<MetricFamily> nodeFamilies,
+            ExpositionFormat requestedFormat,
+            ScrapeCache cache) {
         this.cache = cache;
         this.coversAllGroups = !view.isFiltered();
         this.families = new MergedFamilies(view, nodeFamilies, requestedFormat, cache);

@@ -67,7 +67,8 @@ final class ScrapeBlock {
         if (entry == null) {
             entry = isViewFiltered && groups().size() < leaf.size()
                     ? cache.newUncachedEntry()
-                    : cache.entryFor(leaf, Hash64.mix(view.position().stateHash(), type.number()), this::computeFingerprint);
+                    : cache.entryFor(
+                            leaf, Hash64.mix(view.position().stateHash(), type.number()), this::computeFingerprint);
         }
         return entry;
     }

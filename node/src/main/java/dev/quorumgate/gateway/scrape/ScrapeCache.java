@@ -234,7 +234,8 @@ public final class ScrapeCache {
         }
 
         private void evict() {
-            bytes -= ENTRY_BYTES + variants.stream().mapToLong(CachedChunks::heapBytes).sum();
+            bytes -= ENTRY_BYTES
+                    + variants.stream().mapToLong(CachedChunks::heapBytes).sum();
             variants.clear();
             isCached = false;
         }

@@ -41,10 +41,7 @@ final class AlarmMetrics {
     }
 
     private void registerDiskGauge(
-            String name,
-            String help,
-            Supplier<Optional<NodeReport.Disk>> disk,
-            ToLongFunction<NodeReport.Disk> value) {
+            String name, String help, Supplier<Optional<NodeReport.Disk>> disk, ToLongFunction<NodeReport.Disk> value) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)

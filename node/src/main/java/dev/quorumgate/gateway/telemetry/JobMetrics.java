@@ -35,8 +35,8 @@ final class JobMetrics implements MultiCollector {
                         "Time since a job should have run, according to its schedule or its learned interval. Only for overdue jobs: limited to the "
                                 + JobProblems.JOBS_MAX + " that became overdue most recently.");
         current.overdue()
-                .forEach(job -> overdue.dataPoint(
-                        buildDataPoint(Labels.of(JOB_LABEL, job.getKey()), job.getValue().toMillis() / 1e3)));
+                .forEach(job -> overdue.dataPoint(buildDataPoint(
+                        Labels.of(JOB_LABEL, job.getKey()), job.getValue().toMillis() / 1e3)));
         GaugeSnapshot.Builder failing = GaugeSnapshot.builder()
                 .name("quorumgate_job_failing")
                 .help(
@@ -44,7 +44,12 @@ final class JobMetrics implements MultiCollector {
                                 + JobProblems.JOBS_MAX + " jobs that failed most recently.");
         current.failing()
                 .forEach(failure -> failing.dataPoint(buildDataPoint(
-                        Labels.of(JOB_LABEL, failure.key().job(), "cause", failure.cause().lowerCaseName()), 1)));
+                        Labels.of(
+                                JOB_LABEL,
+                                failure.key().job(),
+                                "cause",
+                                failure.cause().lowerCaseName()),
+                        1)));
         return MetricSnapshots.of(overdue.build(), failing.build(), buildAlertGauge(current), buildRunCounter(current));
     }
 
@@ -60,7 +65,8 @@ final class JobMetrics implements MultiCollector {
                     .label("reason", alert.reason())
                     .label("problem_id", HexFormat.of().toHexDigits(alert.id()));
             alert.labels().forEach(labels::label);
-            alerts.dataPoint(buildDataPoint(labels.build(), (double) alert.since().getEpochSecond()));
+            alerts.dataPoint(
+                    buildDataPoint(labels.build(), (double) alert.since().getEpochSecond()));
         }
         return alerts.build();
     }

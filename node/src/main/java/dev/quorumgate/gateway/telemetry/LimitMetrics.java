@@ -69,9 +69,17 @@ final class LimitMetrics {
             String ruleNumber = Integer.toString(i + 1);
             String match = rule.selector().toString();
             limits.add(new Limit(
-                    ruleNumber, match, "max_groups", used.groups(), rule.limits().groups()));
+                    ruleNumber,
+                    match,
+                    "max_groups",
+                    used.groups(),
+                    rule.limits().groups()));
             limits.add(new Limit(
-                    ruleNumber, match, "max_series", used.series(), rule.limits().series()));
+                    ruleNumber,
+                    match,
+                    "max_series",
+                    used.series(),
+                    rule.limits().series()));
         }
         limits.removeIf(limit -> limit.max == StoreLimits.NONE);
         return limits;

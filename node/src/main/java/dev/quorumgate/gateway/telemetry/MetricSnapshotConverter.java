@@ -61,18 +61,29 @@ final class MetricSnapshotConverter {
     private MetricFamily toFamily(MetricSnapshot snapshot) {
         if (snapshot instanceof CounterSnapshot counter) {
             return buildFamily(
-                    snapshot, "_total", MetricType.COUNTER, counter.getDataPoints(), MetricSnapshotConverter::toCounterProto);
+                    snapshot,
+                    "_total",
+                    MetricType.COUNTER,
+                    counter.getDataPoints(),
+                    MetricSnapshotConverter::toCounterProto);
         } else if (snapshot instanceof GaugeSnapshot gauge) {
-            return buildFamily(snapshot, "", MetricType.GAUGE, gauge.getDataPoints(), point -> toGaugeProto(point.getValue()));
+            return buildFamily(
+                    snapshot, "", MetricType.GAUGE, gauge.getDataPoints(), point -> toGaugeProto(point.getValue()));
         } else if (snapshot instanceof InfoSnapshot info) {
             return buildFamily(snapshot, "_info", MetricType.GAUGE, info.getDataPoints(), point -> toGaugeProto(1));
         } else if (snapshot instanceof SummarySnapshot summary) {
-            return buildFamily(snapshot, "", MetricType.SUMMARY, summary.getDataPoints(), MetricSnapshotConverter::toSummaryProto);
+            return buildFamily(
+                    snapshot, "", MetricType.SUMMARY, summary.getDataPoints(), MetricSnapshotConverter::toSummaryProto);
         } else if (snapshot instanceof HistogramSnapshot histogram) {
             return buildFamily(
-                    snapshot, "", MetricType.HISTOGRAM, histogram.getDataPoints(), MetricSnapshotConverter::toHistogramProto);
+                    snapshot,
+                    "",
+                    MetricType.HISTOGRAM,
+                    histogram.getDataPoints(),
+                    MetricSnapshotConverter::toHistogramProto);
         } else if (snapshot instanceof UnknownSnapshot unknown) {
-            return buildFamily(snapshot, "", MetricType.UNTYPED, unknown.getDataPoints(), MetricSnapshotConverter::toUntypedProto);
+            return buildFamily(
+                    snapshot, "", MetricType.UNTYPED, unknown.getDataPoints(), MetricSnapshotConverter::toUntypedProto);
         }
         throw new IllegalArgumentException("no node metric is a " + snapshot.getClass());
     }
@@ -85,8 +96,8 @@ final class MetricSnapshotConverter {
             Function<P, Metric.Builder> toProto) {
         MetricFamily.Builder family = new MetricFamily.Builder();
         for (P point : points) {
-            List<Label> labels =
-                    withInstanceLabel(point.getLabels().stream().map(label -> new Label(label.getName(), label.getValue())));
+            List<Label> labels = withInstanceLabel(
+                    point.getLabels().stream().map(label -> new Label(label.getName(), label.getValue())));
             family.add(labels, toProto.apply(point).build().toByteArray());
         }
         return family.build(new FamilyMetadata(

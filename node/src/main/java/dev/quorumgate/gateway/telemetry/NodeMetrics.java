@@ -82,8 +82,8 @@ public final class NodeMetrics {
                 "pushgateway_http_push_duration_seconds",
                 "HTTP request duration for pushes to the Pushgateway.",
                 NANOS_PER_SECOND);
-        pushSize =
-                registerPushSummary("pushgateway_http_push_size_bytes", "HTTP request size for pushes to the Pushgateway.", 1);
+        pushSize = registerPushSummary(
+                "pushgateway_http_push_size_bytes", "HTTP request size for pushes to the Pushgateway.", 1);
         scrapeWait = Summary.builder()
                 .name("quorumgate_scrape_wait_seconds")
                 .help(
@@ -157,7 +157,8 @@ public final class NodeMetrics {
                 .help(
                         "On the leader: how many more voters may fail before quorum is lost. Voters that have not responded for 10 s count as failed.")
                 .callback(callback -> status.get()
-                        .flatMap(current -> statistics.get().flatMap(stats -> FaultTolerance.compute(current, stats.followers())))
+                        .flatMap(current ->
+                                statistics.get().flatMap(stats -> FaultTolerance.compute(current, stats.followers())))
                         .ifPresent(callback::call))
                 .register(registry);
     }
@@ -178,8 +179,9 @@ public final class NodeMetrics {
                 .name("quorumgate_certificate_expiry_timestamp_seconds")
                 .help("Unix time when the certificate for clients, nodes or operators expires.")
                 .labelNames("use")
-                .callback(callback ->
-                        expiryTimes.get().forEach((use, expiry) -> callback.call((double) expiry.getEpochSecond(), use)))
+                .callback(callback -> expiryTimes
+                        .get()
+                        .forEach((use, expiry) -> callback.call((double) expiry.getEpochSecond(), use)))
                 .register(registry);
     }
 
@@ -290,7 +292,8 @@ public final class NodeMetrics {
      * label.
      */
     public static List<MetricFamily> collectJobMetrics(JobEvaluator evaluator) {
-        return new MetricSnapshotConverter(Optional.empty()).convert(new JobMetrics(() -> JobProblems.of(evaluator)).collect());
+        return new MetricSnapshotConverter(Optional.empty())
+                .convert(new JobMetrics(() -> JobProblems.of(evaluator)).collect());
     }
 
     /**
@@ -298,7 +301,8 @@ public final class NodeMetrics {
      * case-insensitive.
      */
     public void recordRequest(int code, String handler, String method) {
-        requests.labelValues(Integer.toString(code), handler, toLowerCase(method)).inc();
+        requests.labelValues(Integer.toString(code), handler, toLowerCase(method))
+                .inc();
     }
 
     /** Records a push. {@code bytes} is the size of the whole request, as in the Pushgateway. */

@@ -30,7 +30,8 @@ public final class RefusalLog {
             entries.remove(duplicate.get());
         } else if (jobEntries.size() == ENTRIES_PER_JOB_MAX || entries.size() == ENTRIES_MAX) {
             RefusedPush evictionCandidate = Collections.min(
-                    jobEntries.size() == ENTRIES_PER_JOB_MAX ? jobEntries : entries, Comparator.comparingInt(RefusalLog::retentionPriority));
+                    jobEntries.size() == ENTRIES_PER_JOB_MAX ? jobEntries : entries,
+                    Comparator.comparingInt(RefusalLog::retentionPriority));
             if (push.status() == FORBIDDEN && retentionPriority(evictionCandidate) > retentionPriority(push)) {
                 return;
             }

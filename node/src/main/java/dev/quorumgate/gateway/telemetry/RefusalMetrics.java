@@ -41,7 +41,9 @@ final class RefusalMetrics {
 
     void record(RefusalReason reason, String path, String idempotencyKey) {
         // HAProxy adds an idempotency key to each push, and retries on the same node if no other node is left.
-        if (reason == RefusalReason.UNAVAILABLE && !idempotencyKey.isEmpty() && trackAndDetectRetry(path, idempotencyKey)) {
+        if (reason == RefusalReason.UNAVAILABLE
+                && !idempotencyKey.isEmpty()
+                && trackAndDetectRetry(path, idempotencyKey)) {
             return;
         }
         refused.labelValues(reason.metricLabel()).inc();

@@ -76,7 +76,8 @@ final class ReplicationMetrics {
                 .help("Time from proposing a log entry on this node as the leader until it was applied.")
                 .callback(callback -> statistics
                         .get()
-                        .ifPresent(stats -> callback.call(stats.commits(), toSeconds(stats.commitTime()), Quantiles.EMPTY)))
+                        .ifPresent(stats ->
+                                callback.call(stats.commits(), toSeconds(stats.commitTime()), Quantiles.EMPTY)))
                 .register(registry);
     }
 

@@ -30,7 +30,8 @@ public final class RuleMetrics {
                     StateView view = latestView.get();
                     callback.call((double) view.history()
                             .idempotencyKeys()
-                            .deduplicationWindow(view.position().timeNanos(), quota.get().keys())
+                            .deduplicationWindow(
+                                    view.position().timeNanos(), quota.get().keys())
                             .toSeconds());
                 })
                 .register(registry);

@@ -65,7 +65,9 @@ public final class AuthHandler implements Handler {
         }
         Request request = Requests.originalRequest(ctx);
         CompletableFuture<RequestAuthenticator.Decision> decision =
-                request.getAttribute(EARLY_DECISION_ATTRIBUTE) instanceof EarlyDecision early ? early.decision : authenticate(request);
+                request.getAttribute(EARLY_DECISION_ATTRIBUTE) instanceof EarlyDecision early
+                        ? early.decision
+                        : authenticate(request);
         if (decision.isDone()) {
             applyDecision(decision.join(), ctx);
         } else {

@@ -24,8 +24,8 @@ import java.util.regex.Pattern;
  * {@link RouteGuard#CORS} guard. Does nothing without that flag.
  *
  * <p>A browser can attach a saved password or a client certificate to a request from any page. Only an origin that the
- * flag {@link AllowedOrigins#isExplicitlyAllowed lists explicitly} may use these credentials, because a wildcard may match sites that
- * the operator has never seen.
+ * flag {@link AllowedOrigins#isExplicitlyAllowed lists explicitly} may use these credentials, because a wildcard may
+ * match sites that the operator has never seen.
  */
 public final class Cors {
     private static final String REQUEST_HEADERS = "Authorization, Content-Encoding, Content-Type, Idempotency-Key";
@@ -116,8 +116,8 @@ public final class Cors {
      * failure, and a retry would count twice.
      */
     void checkCrossOriginPush(Context ctx) {
-        String origin =
-                findAllowedOrigin(ctx).orElseThrow(() -> new RequestException(RefusalReason.FORBIDDEN, formatOriginError(ctx)));
+        String origin = findAllowedOrigin(ctx)
+                .orElseThrow(() -> new RequestException(RefusalReason.FORBIDDEN, formatOriginError(ctx)));
         if (origins.orElseThrow().isExplicitlyAllowed(origin)) {
             return;
         }
@@ -130,7 +130,8 @@ public final class Cors {
         if (!Requests.userNames(ctx).isEmpty() && !requiresPreflight(ctx)) {
             throw new RequestException(
                     RefusalReason.FORBIDDEN,
-                    messagePrefix + "a password that the browser may have remembered. A page that sets Authorization itself"
+                    messagePrefix
+                            + "a password that the browser may have remembered. A page that sets Authorization itself"
                             + " must use PUT, or POST with Content-Type: application/octet-stream");
         }
     }

@@ -35,7 +35,8 @@ public final class CsrfCheck {
                     "over plain HTTP, browsers do not report which site triggered a request, so this request is not allowed to change data; use curl, or POST");
         }
         // A proxy may rewrite the host name, so rely on Origin alone only for requests that no preflight protects.
-        boolean shouldCheck = ctx.header(SEC_FETCH_SITE) != null || Requests.method(ctx).equals("POST");
+        boolean shouldCheck =
+                ctx.header(SEC_FETCH_SITE) != null || Requests.method(ctx).equals("POST");
         if (shouldCheck && isCrossOrigin(ctx)) {
             throw new RequestException(
                     RefusalReason.FORBIDDEN,
@@ -68,7 +69,10 @@ public final class CsrfCheck {
     private boolean isSameOrigin(String origin, Context ctx) {
         Optional<String> authority = parseUrlAuthority(origin);
         return authority.isPresent()
-                && Stream.of(Requests.authority(ctx), Optional.ofNullable(ctx.header("X-Forwarded-Host")), externalAuthority)
+                && Stream.of(
+                                Requests.authority(ctx),
+                                Optional.ofNullable(ctx.header("X-Forwarded-Host")),
+                                externalAuthority)
                         .flatMap(Optional::stream)
                         .anyMatch(authority.get()::equalsIgnoreCase);
     }

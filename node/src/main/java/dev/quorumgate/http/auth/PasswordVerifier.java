@@ -69,7 +69,8 @@ final class PasswordVerifier implements AutoCloseable {
         private final long sequence = nextSequence.getAndIncrement();
         private final CompletableFuture<Result> future;
 
-        VerificationTask(CacheKey cacheKey, byte[] password, String hash, boolean userExists, CompletableFuture<Result> future) {
+        VerificationTask(
+                CacheKey cacheKey, byte[] password, String hash, boolean userExists, CompletableFuture<Result> future) {
             this.cacheKey = cacheKey;
             this.password = password;
             this.hash = hash;
@@ -107,8 +108,8 @@ final class PasswordVerifier implements AutoCloseable {
     private volatile long lastDurationNanos = INITIAL_DURATION_NANOS;
     private final ConcurrentHashMap<CacheKey, CompletableFuture<Result>> inFlight = new ConcurrentHashMap<>();
     /**
-     * The pending verifications, by user and client address. Unknown users share the queue {@link #UNKNOWN_USERS_QUEUE}.
-     * Guarded by {@code this}.
+     * The pending verifications, by user and client address. Unknown users share the queue
+     * {@link #UNKNOWN_USERS_QUEUE}. Guarded by {@code this}.
      */
     private final Map<String, Deque<Supplier<VerificationTask>>> queues = new HashMap<>();
 
@@ -130,11 +131,12 @@ final class PasswordVerifier implements AutoCloseable {
         byte[] random = new byte[32];
         new SecureRandom().nextBytes(random);
         hmacKey = new SecretKeySpec(random, MAC);
-        executor = new ThreadPoolExecutor(threadCount, threadCount, 10, TimeUnit.SECONDS, new PriorityBlockingQueue<>(), task -> {
-            Thread thread = new Thread(task, "passwords");
-            thread.setDaemon(true);
-            return thread;
-        });
+        executor = new ThreadPoolExecutor(
+                threadCount, threadCount, 10, TimeUnit.SECONDS, new PriorityBlockingQueue<>(), task -> {
+                    Thread thread = new Thread(task, "passwords");
+                    thread.setDaemon(true);
+                    return thread;
+                });
         executor.allowCoreThreadTimeOut(true);
     }
 
@@ -173,10 +175,13 @@ final class PasswordVerifier implements AutoCloseable {
         }
         Futures.whenDone(future, (result, failure) -> inFlight.remove(cacheKey));
         String queueName = userExists ? credentials.user() + ":" + address : UNKNOWN_USERS_QUEUE;
-        if (enqueue(queueName, () -> new VerificationTask(cacheKey, credentials.password(), expectedHash, userExists, future))) {
+        if (enqueue(
+                queueName,
+                () -> new VerificationTask(cacheKey, credentials.password(), expectedHash, userExists, future))) {
             return future;
         }
-        return future.completeOnTimeout(userExists ? Result.TOO_MANY : Result.WRONG, lastDurationNanos, TimeUnit.NANOSECONDS);
+        return future.completeOnTimeout(
+                userExists ? Result.TOO_MANY : Result.WRONG, lastDurationNanos, TimeUnit.NANOSECONDS);
     }
 
     /**
@@ -186,9 +191,9 @@ final class PasswordVerifier implements AutoCloseable {
     private synchronized boolean enqueue(String name, Supplier<VerificationTask> task) {
         Deque<Supplier<VerificationTask>> queue = queues.computeIfAbsent(name, any -> new ArrayDeque<>());
         int capacity = UNKNOWN_USERS_QUEUE_MAX;
-if (!name.equals(UNKNOWN_USERS_QUEUE)) {
-capacity = inFlight.size() > PENDING_MAX ? 1 : QUEUE_MAX;
-}
+        if (!name.equals(UNKNOWN_USERS_QUEUE)) {
+            capacity = inFlight.size() > PENDING_MAX ? 1 : QUEUE_MAX;
+        }
         if (queue.size() >= capacity) {
             return false;
         }

@@ -74,7 +74,8 @@ public final class RequestAuthenticator implements AutoCloseable {
     public RequestAuthenticator(Supplier<WebConfigFile.State> webConfig, NodeMetrics metrics) {
         this.webConfig = webConfig;
         this.failedLogins = new FailedLogins(metrics);
-        this.rateLimit = webConfig.get()
+        this.rateLimit = webConfig
+                .get()
                 .config()
                 .rateLimit()
                 .map(limit -> new RateLimit(limit.interval(), limit.burst(), System::nanoTime));
@@ -98,7 +99,8 @@ public final class RequestAuthenticator implements AutoCloseable {
             return CompletableFuture.completedFuture(Decision.deny(Denial.RATE_LIMIT));
         }
         if (current.config().passwords().isEmpty()) {
-            Optional<X509Certificate> verified = current.config().verifiesClients() ? certificate.get() : Optional.empty();
+            Optional<X509Certificate> verified =
+                    current.config().verifiesClients() ? certificate.get() : Optional.empty();
             return CompletableFuture.completedFuture(Decision.admit(
                     verified.map(each -> List.copyOf(CertificateNames.of(each))).orElse(List.of())));
         }

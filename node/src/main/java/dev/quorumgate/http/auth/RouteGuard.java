@@ -39,7 +39,8 @@ public enum RouteGuard implements RouteRole {
     public static void enforce(Context ctx, StateReader reader, CsrfCheck csrf, Cors cors) {
         Set<RouteRole> guards = ctx.routeRoles();
         if (guards.contains(ADMIN)) {
-            AccessControl.rejectIfDenied(Requests.permissions(ctx, reader.latestView()).checkForAllGroups(Permission.ADMIN));
+            AccessControl.rejectIfDenied(
+                    Requests.permissions(ctx, reader.latestView()).checkForAllGroups(Permission.ADMIN));
         }
         if (guards.contains(CORS) && cors.isEnabled()) {
             if (csrf.isCrossOrigin(ctx)) {

@@ -65,7 +65,8 @@ public final class GroupsV2 {
      *
      * @param includeValues true to include each family's series and their values
      */
-    public static JsonDocument buildGroupDetails(StateView view, Group group, boolean includeValues, NameRules nameRules) {
+    public static JsonDocument buildGroupDetails(
+            StateView view, Group group, boolean includeValues, NameRules nameRules) {
         return JsonDocument.of(json -> {
             GroupsV2 writer = new GroupsV2(json, nameRules);
             json.writeStartObject();
@@ -88,7 +89,8 @@ public final class GroupsV2 {
      *
      * @param isPartial true if the client may delete groups that it may not scrape, which the list omits
      */
-    public static JsonDocument buildDeletionPreview(StateView view, List<Group> matching, boolean isPartial, NameRules nameRules) {
+    public static JsonDocument buildDeletionPreview(
+            StateView view, List<Group> matching, boolean isPartial, NameRules nameRules) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeBooleanProperty("dry_run", true);

@@ -44,7 +44,9 @@ public final class JobsV2 {
      */
     public static List<Job> selectPage(JobQuery query, JobEvaluator evaluator, JobList jobs) {
         return jobs.page(query.offset(), query.limit()).stream()
-                .map(job -> query.job().isEmpty() ? job : evaluator.findJob(job.name()).orElse(job))
+                .map(job -> query.job().isEmpty()
+                        ? job
+                        : evaluator.findJob(job.name()).orElse(job))
                 .toList();
     }
 
@@ -123,7 +125,8 @@ public final class JobsV2 {
         writeOverdueGroups(json, job.overdueChecks(), timestamps);
         json.writeName("runs").writeStartArray();
         job.runs()
-                .forEach(run -> writeRun(json, run, /* withOutput= */ !job.checks().isEmpty(), timestamps));
+                .forEach(run ->
+                        writeRun(json, run, /* withOutput= */ !job.checks().isEmpty(), timestamps));
         json.writeEndArray();
         writeFlakyGroupsAndSettings(json, job, timestamps);
         json.writeName("warnings").writeStartArray();
@@ -150,21 +153,25 @@ public final class JobsV2 {
         json.writeStringProperty("state", check.state().lowerCaseName());
         json.writeStringProperty("explanation", check.explanation());
         writeGroupingKey(json.writeName("last_group"), check.lastGroup());
-        json.writeStringProperty("push_time", check.lastRunNanos() == 0 ? null : timestamps.format(check.lastRunNanos()));
+        json.writeStringProperty(
+                "push_time", check.lastRunNanos() == 0 ? null : timestamps.format(check.lastRunNanos()));
         json.writeStringProperty(
                 "last_success_time", check.lastSuccess().map(timestamps::format).orElse(null));
         json.writeName("schedule");
-        check.expectation().ifPresentOrElse(expectation -> writeSchedule(json, expectation, timestamps), json::writeNull);
+        check.expectation()
+                .ifPresentOrElse(expectation -> writeSchedule(json, expectation, timestamps), json::writeNull);
         json.writeName("last_failure");
         check.failure().ifPresentOrElse(failure -> writeFailure(json, failure, timestamps), json::writeNull);
-        json.writeStringProperty("flaky", check.flapping().map(Job.FlappingCheck::reason).orElse(null));
+        json.writeStringProperty(
+                "flaky", check.flapping().map(Job.FlappingCheck::reason).orElse(null));
         json.writeBooleanProperty("silent", check.hasMissedSharedSchedule());
         json.writeStringProperty(
                 "running_since", check.runningSince().map(timestamps::format).orElse(null));
         json.writeName("runs").writeStartArray();
         check.runs().forEach(run -> writeRun(json, run, /* withOutput= */ true, timestamps));
         json.writeEndArray().writeName("description");
-        check.pingSettings().ifPresentOrElse(description -> writePingSettings(json, description, timestamps), json::writeNull);
+        check.pingSettings()
+                .ifPresentOrElse(description -> writePingSettings(json, description, timestamps), json::writeNull);
         json.writeName("advice").writeStartArray();
         check.advice()
                 .forEach(advice -> json.writeStartObject()
@@ -183,7 +190,8 @@ public final class JobsV2 {
         expectation.ruleNumber().ifPresent(number -> json.writeNumberProperty("rule", number));
         expectation.grace().ifPresent(grace -> json.writeNumberProperty("grace_seconds", grace.toSeconds()));
         json.writeStringProperty(
-                "grace_origin", expectation.graceOrigin().map(Job.Origin::lowerCaseName).orElse("default"));
+                "grace_origin",
+                expectation.graceOrigin().map(Job.Origin::lowerCaseName).orElse("default"));
         expectation.cron().ifPresent(cron -> {
             json.writeStringProperty("cron", cron.cron().toString());
             json.writeStringProperty("timezone", cron.zone().getId());
@@ -191,7 +199,8 @@ public final class JobsV2 {
         json.writeNumberProperty(
                 "interval_seconds", expectation.schedule().interval().toSeconds());
         json.writeBooleanProperty("regular", expectation.schedule().isRegular());
-        json.writeStringProperty("next_time", timestamps.format(expectation.due().expectedAt()));
+        json.writeStringProperty(
+                "next_time", timestamps.format(expectation.due().expectedAt()));
         json.writeStringProperty("due_time", timestamps.format(expectation.due().overdueAt()));
         json.writeEndObject();
     }
@@ -214,7 +223,8 @@ public final class JobsV2 {
             json.writeStringProperty("reason", group.reason()).writeEndObject();
         }
         json.writeEndArray().writeName("description");
-        job.pingSettings().ifPresentOrElse(description -> writePingSettings(json, description, timestamps), json::writeNull);
+        job.pingSettings()
+                .ifPresentOrElse(description -> writePingSettings(json, description, timestamps), json::writeNull);
     }
 
     private static void writePingSettings(JsonGenerator json, Job.DeclaredSettings description, Timestamps timestamps) {

@@ -76,7 +76,8 @@ final class MetricJson {
                 summary.quantiles(),
                 Quantile::getQuantile,
                 quantile -> SampleValueFormat.format(quantile.getValue()));
-        json.writeStringProperty("sum", SampleValueFormat.format(summary.scalarFields().getSampleSum()));
+        json.writeStringProperty(
+                "sum", SampleValueFormat.format(summary.scalarFields().getSampleSum()));
     }
 
     private static void writeHistogram(JsonGenerator json, List<Label> labels, StoredDistribution histogram) {
@@ -90,10 +91,12 @@ final class MetricJson {
                     "buckets",
                     histogram.buckets(),
                     Bucket::getUpperBound,
-                    bucket -> SampleValueFormat.formatCount(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()));
+                    bucket -> SampleValueFormat.formatCount(
+                            bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()));
         }
         Histogram scalars = histogram.scalarFields();
-        json.writeStringProperty("count", SampleValueFormat.formatCount(scalars.getSampleCountFloat(), scalars.getSampleCount()));
+        json.writeStringProperty(
+                "count", SampleValueFormat.formatCount(scalars.getSampleCountFloat(), scalars.getSampleCount()));
         writeLabels(json, labels);
         json.writeStringProperty("sum", SampleValueFormat.format(scalars.getSampleSum()));
     }
@@ -124,7 +127,8 @@ final class MetricJson {
             chunk.clear();
             for (T element : elements) {
                 String key = SampleValueFormat.format(bound.applyAsDouble(element));
-                if (key.compareTo(lastWrittenKey) > 0 && (chunk.size() < SORT_CHUNK_SIZE || key.compareTo(chunk.lastKey()) <= 0)) {
+                if (key.compareTo(lastWrittenKey) > 0
+                        && (chunk.size() < SORT_CHUNK_SIZE || key.compareTo(chunk.lastKey()) <= 0)) {
                     chunk.put(key, element);
                     if (chunk.size() > SORT_CHUNK_SIZE) {
                         chunk.pollLastEntry();

@@ -54,7 +54,8 @@ public final class MetricsV1 {
                 case LAST_PUSH_SUCCESSFUL -> json.writeBooleanProperty(key, group.isLastPushSuccessful());
                 default ->
                     Optional.ofNullable(group.family(key))
-                            .ifPresent(groupFamily -> writeFamily(groupFamily.family(), lastWriteTimeNanos(group, groupFamily)));
+                            .ifPresent(groupFamily ->
+                                    writeFamily(groupFamily.family(), lastWriteTimeNanos(group, groupFamily)));
             }
         }
         json.writeEndObject();

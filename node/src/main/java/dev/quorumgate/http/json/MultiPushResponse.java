@@ -73,7 +73,10 @@ public final class MultiPushResponse {
         Set<String> namesBefore = sortedFamilyNames(before, push.key());
         Set<String> namesAfter = sortedFamilyNames(after, push.key());
         Set<String> pushedNames = new TreeSet<>(CodePointOrder.INSTANCE);
-        push.families().stream().map(MetricFamily::name).filter(namesAfter::contains).forEach(pushedNames::add);
+        push.families().stream()
+                .map(MetricFamily::name)
+                .filter(namesAfter::contains)
+                .forEach(pushedNames::add);
         Group group = before.byKey().get(push.key());
         json.writeBooleanProperty("creates_group", group == null);
         writeNames(json, "added_families", setDifference(pushedNames, namesBefore));

@@ -25,8 +25,8 @@ public final class NativeBucketRows {
     /**
      * A non-empty bucket of a native histogram.
      *
-     * @param boundaryRule the Pushgateway's code for which bounds are inclusive: 0 for the upper bound, 1 for the lower bound,
-     *     3 for both
+     * @param boundaryRule the Pushgateway's code for which bounds are inclusive: 0 for the upper bound, 1 for the lower
+     *     bound, 3 for both
      * @param count the formatted observation count, which is an integer except in float histograms
      */
     public record Row(int boundaryRule, double lower, double upper, String count) {}
@@ -47,8 +47,9 @@ public final class NativeBucketRows {
         int schema = scalars.getSchema();
         forEachNegativeBucket(histogram.negativeBuckets(), hasFloatCounts, schema, action);
         double threshold = scalars.getZeroThreshold();
-        String zeroCount =
-                hasFloatCounts ? SampleValueFormat.format(scalars.getZeroCountFloat()) : Long.toUnsignedString(scalars.getZeroCount());
+        String zeroCount = hasFloatCounts
+                ? SampleValueFormat.format(scalars.getZeroCountFloat())
+                : Long.toUnsignedString(scalars.getZeroCount());
         if (!zeroCount.equals("0")) {
             action.accept(new Row(INCLUSIVE, -threshold, threshold, zeroCount));
         }

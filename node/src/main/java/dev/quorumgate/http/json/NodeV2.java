@@ -22,7 +22,8 @@ public final class NodeV2 {
      * Builds the response that describes the cluster as this node sees it.
      *
      * @param nodeName this node's name
-     * @param initialMembers the members from the flags or the data directory, used until the current membership is known
+     * @param initialMembers the members from the flags or the data directory, used until the current membership is
+     *     known
      * @param status the Raft status, or empty during startup
      * @param unreadyReason the reason why the node is not ready, or empty if it is ready
      * @param unhealthyReason the reason why the node is unhealthy, or empty if it is healthy
@@ -86,7 +87,11 @@ public final class NodeV2 {
      * @param now the current time, used to compute the uptime
      */
     public static JsonDocument buildNodeStatus(
-            Map<String, String> build, Map<String, String> flags, Instant startedAt, Instant now, StateView latestView) {
+            Map<String, String> build,
+            Map<String, String> flags,
+            Instant startedAt,
+            Instant now,
+            StateView latestView) {
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeName("build").writeStartObject();

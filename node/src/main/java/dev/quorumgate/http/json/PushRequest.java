@@ -64,7 +64,8 @@ public final class PushRequest {
             throw new InvalidParameterException("body", "the body is not valid JSON: it is not UTF-8");
         } catch (JacksonException e) {
             throw new InvalidParameterException(
-                    "body", "the body is not valid JSON: " + formatErrorLocation(e) + toSafeExcerpt(e.getOriginalMessage()));
+                    "body",
+                    "the body is not valid JSON: " + formatErrorLocation(e) + toSafeExcerpt(e.getOriginalMessage()));
         }
     }
 
@@ -81,7 +82,8 @@ public final class PushRequest {
      */
     private static String toSafeExcerpt(@Nullable String text) {
         String fullText = String.valueOf(text);
-        String excerpt = fullText.length() <= EXCERPT_LENGTH_MAX ? fullText : fullText.substring(0, EXCERPT_LENGTH_MAX) + "…";
+        String excerpt =
+                fullText.length() <= EXCERPT_LENGTH_MAX ? fullText : fullText.substring(0, EXCERPT_LENGTH_MAX) + "…";
         return new String(excerpt.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
     }
 
@@ -130,7 +132,9 @@ public final class PushRequest {
                         throw new InvalidParameterException(
                                 jsonPath, objectPath + ": expected either body or body_base64, not both");
                     }
-                    body = name.equals("body") ? readString(jsonPath).getBytes(StandardCharsets.UTF_8) : readBase64(jsonPath);
+                    body = name.equals("body")
+                            ? readString(jsonPath).getBytes(StandardCharsets.UTF_8)
+                            : readBase64(jsonPath);
                 }
             }
         }
@@ -151,7 +155,8 @@ public final class PushRequest {
             json.nextToken();
             labels.put(name, readString(jsonPath + "." + toSafeExcerpt(name)));
             if (labels.size() > GroupingKey.LABELS_MAX) {
-                throw new InvalidParameterException(jsonPath, jsonPath + ": more than " + GroupingKey.LABELS_MAX + " labels");
+                throw new InvalidParameterException(
+                        jsonPath, jsonPath + ": more than " + GroupingKey.LABELS_MAX + " labels");
             }
         }
         return labels;
@@ -162,7 +167,8 @@ public final class PushRequest {
         if (!method.equals("PUT") && !method.equals("POST")) {
             throw new InvalidParameterException(
                     jsonPath,
-                    jsonPath + ": expected \"PUT\" (replaces the group) or \"POST\" (replaces metrics of the same names),"
+                    jsonPath
+                            + ": expected \"PUT\" (replaces the group) or \"POST\" (replaces metrics of the same names),"
                             + " got \"" + toSafeExcerpt(method) + "\"");
         }
         return method.equals("PUT");
@@ -205,7 +211,8 @@ public final class PushRequest {
     private void expectToken(JsonToken token, String jsonPath) throws InvalidParameterException {
         if (json.currentToken() != token) {
             throw new InvalidParameterException(
-                    jsonPath, jsonPath + ": expected " + describeToken(token) + ", got " + describeToken(json.currentToken()));
+                    jsonPath,
+                    jsonPath + ": expected " + describeToken(token) + ", got " + describeToken(json.currentToken()));
         }
     }
 

@@ -17,7 +17,9 @@ public final class TrashV2 {
         return JsonDocument.of(json -> {
             json.writeStartObject();
             json.writeName("deletions").writeStartArray();
-            matches.deletions().stream().limit(TrashQuery.LISTED_MAX).forEach(deletion -> writeGroupDeletion(json, deletion, timestamps));
+            matches.deletions().stream()
+                    .limit(TrashQuery.LISTED_MAX)
+                    .forEach(deletion -> writeGroupDeletion(json, deletion, timestamps));
             json.writeEndArray();
             json.writeNumberProperty("group_count", matches.groupKeys().size());
             json.writeName("series_deletions").writeStartArray();
@@ -48,7 +50,8 @@ public final class TrashV2 {
         });
     }
 
-    private static void writeSeriesDeletion(JsonGenerator json, TrashQuery.SeriesDeletion deletion, Timestamps timestamps) {
+    private static void writeSeriesDeletion(
+            JsonGenerator json, TrashQuery.SeriesDeletion deletion, Timestamps timestamps) {
         json.writeStartObject();
         json.writeNumberProperty("id", deletion.id());
         json.writeStringProperty("time", timestamps.format(deletion.timeNanos()));

@@ -50,7 +50,8 @@ final class ExportCallHandler implements ServerCallHandler<InputStream, ExportMe
     private final TrustedProxies proxies;
     private final Executor executor;
 
-    ExportCallHandler(OtlpReceiver receiver, RequestAuthenticator authenticator, TrustedProxies proxies, Executor executor) {
+    ExportCallHandler(
+            OtlpReceiver receiver, RequestAuthenticator authenticator, TrustedProxies proxies, Executor executor) {
         this.receiver = receiver;
         this.authenticator = authenticator;
         this.proxies = proxies;

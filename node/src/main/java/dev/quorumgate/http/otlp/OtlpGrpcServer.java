@@ -109,12 +109,15 @@ public final class OtlpGrpcServer implements Closeable {
                 .workerEventLoopGroup(eventLoops)
                 .executor(workers)
                 .addService(buildMetricsService(
-                        new ExportCallHandler(receiver, authenticator, new TrustedProxies(web.trustedProxies()), workers),
+                        new ExportCallHandler(
+                                receiver, authenticator, new TrustedProxies(web.trustedProxies()), workers),
                         membership))
                 .addService(buildRejectingService(TraceServiceGrpc.SERVICE_NAME, "traces"))
                 .addService(buildRejectingService(LogsServiceGrpc.SERVICE_NAME, "logs"));
         InboundFrameTracker frameTracker = new InboundFrameTracker(
-                webConfig.state().tls().isPresent() ? createTlsNegotiator(webConfig) : InternalProtocolNegotiators.serverPlaintext(),
+                webConfig.state().tls().isPresent()
+                        ? createTlsNegotiator(webConfig)
+                        : InternalProtocolNegotiators.serverPlaintext(),
                 () -> new InboundMessage(limits, workers));
         builder.protocolNegotiator(frameTracker).addStreamTracerFactory(frameTracker);
         configureLimits(builder, http);
@@ -124,7 +127,8 @@ public final class OtlpGrpcServer implements Closeable {
                 .log("listening for OTLP over gRPC");
     }
 
-    private static ServerServiceDefinition buildMetricsService(ExportCallHandler handler, MembershipHeaders membership) {
+    private static ServerServiceDefinition buildMetricsService(
+            ExportCallHandler handler, MembershipHeaders membership) {
         var export = MetricsServiceGrpc.getExportMethod();
         return ServerServiceDefinition.builder(MetricsServiceGrpc.SERVICE_NAME)
                 .addMethod(
@@ -145,8 +149,9 @@ public final class OtlpGrpcServer implements Closeable {
         return ServerServiceDefinition.builder(service)
                 .addMethod(
                         export,
-                        (call, headers) ->
-                                rejectCall(call, Status.UNIMPLEMENTED.withDescription(OtlpReceiver.unsupportedSignalMessage(signal))))
+                        (call, headers) -> rejectCall(
+                                call,
+                                Status.UNIMPLEMENTED.withDescription(OtlpReceiver.unsupportedSignalMessage(signal))))
                 .build();
     }
 

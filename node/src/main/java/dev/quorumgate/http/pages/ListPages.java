@@ -54,7 +54,10 @@ final class ListPages {
         try {
             sender.send(ctx, layout, data);
         } catch (InvalidParameterException | SelectorTooExpensiveException e) {
-            PageResponse.send(ctx, 400, PageRenderer.renderInvalidQuery(layout, readSearchParameter(ctx), String.valueOf(e.getMessage())));
+            PageResponse.send(
+                    ctx,
+                    400,
+                    PageRenderer.renderInvalidQuery(layout, readSearchParameter(ctx), String.valueOf(e.getMessage())));
         }
     }
 
@@ -64,15 +67,18 @@ final class ListPages {
      */
     static boolean isGroupListRequest(Context ctx) {
         String sort = readParameter(ctx, "sort", "");
-        return Stream.of(JobOrder.Sort.values()).noneMatch(each -> each.lowerCaseName().equals(sort))
+        return Stream.of(JobOrder.Sort.values())
+                        .noneMatch(each -> each.lowerCaseName().equals(sort))
                 && !selectParameters(ctx, "failing", "sort", "order", "cursor").isEmpty();
     }
 
     void sendJobsPage(Context ctx, PageLayout layout, PageData data)
             throws IOException, InvalidParameterException, SelectorTooExpensiveException {
         JobQuery query = JobQuery.of(parseParameters(ctx, "state", "sort", "order", "offset"));
-        JobList matchingJobs =
-                JobList.of(data.evaluator(), JobSearch.buildNameFilter(SearchQuery.of(readSearchParameter(ctx)), data.evaluator()), query.order());
+        JobList matchingJobs = JobList.of(
+                data.evaluator(),
+                JobSearch.buildNameFilter(SearchQuery.of(readSearchParameter(ctx)), data.evaluator()),
+                query.order());
         JobsPage page = JobsPage.of(matchingJobs, readSearchParameter(ctx), query, data);
         if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(page))) {
             PageResponse.send(ctx, 200, PageRenderer.renderJobs(layout, page, web.telemetryPath()));
@@ -81,7 +87,8 @@ final class ListPages {
 
     void sendJobPage(Context ctx, PageLayout layout, PageData data) throws IOException, InvalidParameterException {
         String name = readParameter(ctx, "name", "");
-        Optional<JobPage> page = JobPage.of(name, readParameter(ctx, "check", ""), parseOffset(ctx), data, layout, nameRules);
+        Optional<JobPage> page =
+                JobPage.of(name, readParameter(ctx, "check", ""), parseOffset(ctx), data, layout, nameRules);
         if (page.isEmpty()) {
             PageResponse.send(ctx, 404, PageRenderer.renderJobNotFound(layout, name));
         } else if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(page.get()))) {
@@ -92,8 +99,8 @@ final class ListPages {
     void sendGroupsPage(Context ctx, PageLayout layout, PageData data)
             throws IOException, InvalidParameterException, SelectorTooExpensiveException {
         GroupQuery query = parseGroupQuery(ctx);
-        GroupFilter filter =
-                new GroupFilter(readSearchParameter(ctx), parseParameters(ctx, "failing").booleanValue("failing"), query.order());
+        GroupFilter filter = new GroupFilter(
+                readSearchParameter(ctx), parseParameters(ctx, "failing").booleanValue("failing"), query.order());
         GroupsPage page = GroupsPage.of(filter, query, data, web.adminApiEnabled(), layout.permissions(), nameRules);
         if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(page.jobs(), page.failingCount()))) {
             PageResponse.send(ctx, 200, PageRenderer.renderGroups(layout, page, web.telemetryPath()));
@@ -117,15 +124,18 @@ final class ListPages {
             throws IOException, InvalidParameterException, SelectorTooExpensiveException {
         String search = readSearchParameter(ctx);
         TrashQuery query = new TrashQuery(SearchQuery.of(search), OptionalLong.empty(), OptionalLong.empty());
-        TrashPage page = TrashPage.of(search, query.find(data.stateView(), data.now()), parseOffset(ctx), layout::canDelete);
+        TrashPage page =
+                TrashPage.of(search, query.find(data.stateView(), data.now()), parseOffset(ctx), layout::canDelete);
         if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(page.groupCount(), page.seriesCount()))) {
             PageResponse.send(ctx, 200, PageRenderer.renderTrash(layout, page));
         }
     }
 
-    void sendRulesPage(Context ctx, PageLayout layout, PageData data) throws IOException, SelectorTooExpensiveException {
+    void sendRulesPage(Context ctx, PageLayout layout, PageData data)
+            throws IOException, SelectorTooExpensiveException {
         if (!PageResponse.trySendNotModified(ctx, layout, data, List.of())) {
-            PageResponse.send(ctx, 200, PageRenderer.renderRules(layout, RulesPage.of(data.stateView(), layout.permissions())));
+            PageResponse.send(
+                    ctx, 200, PageRenderer.renderRules(layout, RulesPage.of(data.stateView(), layout.permissions())));
         }
     }
 
@@ -147,11 +157,15 @@ final class ListPages {
     }
 
     static String readParameter(Context ctx, String name, String fallback) {
-        return QueryParameters.parseAll(ctx).getOrDefault(name, List.of(fallback)).get(0);
+        return QueryParameters.parseAll(ctx)
+                .getOrDefault(name, List.of(fallback))
+                .get(0);
     }
 
     private static long parseOffset(Context ctx) throws InvalidParameterException {
-        return parseParameters(ctx, "offset").longValue("offset", 0, Integer.MAX_VALUE).orElse(0);
+        return parseParameters(ctx, "offset")
+                .longValue("offset", 0, Integer.MAX_VALUE)
+                .orElse(0);
     }
 
     private static Parameters parseParameters(Context ctx, String... parameterNames) throws InvalidParameterException {

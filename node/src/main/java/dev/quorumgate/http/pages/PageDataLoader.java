@@ -70,7 +70,8 @@ public final class PageDataLoader {
     /**
      * The data loaded for a page.
      *
-     * @param toStalenessWarning the reason why the data may be stale, or empty if it includes every previously acknowledged write
+     * @param toStalenessWarning the reason why the data may be stale, or empty if it includes every previously
+     *     acknowledged write
      */
     record LoadedData(PageData data, Optional<StalenessWarning> toStalenessWarning) {
         StateView stateView() {
@@ -94,13 +95,19 @@ public final class PageDataLoader {
             Permissions permissions = Requests.permissions(ctx, read.stateView);
             StateView stateView = AccessControl.filterByPermission(permissions, read.stateView, Permission.SCRAPE);
             return new LoadedData(
-                    PageData.of(stateView, AccessControl.filterByPermission(permissions, members), permissions, Instant.now()), read.toStalenessWarning);
+                    PageData.of(
+                            stateView,
+                            AccessControl.filterByPermission(permissions, members),
+                            permissions,
+                            Instant.now()),
+                    read.toStalenessWarning);
         });
     }
 
     private CompletableFuture<ReadResult> readStateView() {
         if (cluster.status().get().flatMap(RaftStatus::leader).isEmpty()) {
-            return CompletableFuture.completedFuture(readStaleView(StalenessWarning.noQuorum("This node has no leader.")));
+            return CompletableFuture.completedFuture(
+                    readStaleView(StalenessWarning.noQuorum("This node has no leader.")));
         }
         return reader.readLinearizable()
                 .thenApply(stateView -> new ReadResult(stateView, Optional.empty()))
@@ -129,7 +136,8 @@ public final class PageDataLoader {
                         view.isLoaded()
                                 ? staleness
                                 : new StalenessWarning(
-                                        staleness.title(), staleness.reason() + " This node has not loaded its groups yet.")));
+                                        staleness.title(),
+                                        staleness.reason() + " This node has not loaded its groups yet.")));
     }
 
     /** Builds a page layout that shows only this node's alarms. */
@@ -145,12 +153,18 @@ public final class PageDataLoader {
      * @param refusalReason the reason why pushes are rejected, or empty if none is known
      */
     PageLayout buildLayout(
-            Context ctx, PageLayout.Tab tab, LoadedData loaded, NodeReport localReport, List<Alarm> alarms, Optional<String> refusalReason) {
+            Context ctx,
+            PageLayout.Tab tab,
+            LoadedData loaded,
+            NodeReport localReport,
+            List<Alarm> alarms,
+            Optional<String> refusalReason) {
         List<Notice> notices = new ArrayList<>();
         readiness.fatalError().ifPresent(reason -> notices.add(Notice.error("This node is broken.", reason)));
         notices.addAll(buildStalenessNotices(loaded));
         if (loaded.isUpToDate()) {
-            refusalReason.or(() -> cluster.pushesRefused().getAsBoolean()
+            refusalReason
+                    .or(() -> cluster.pushesRefused().getAsBoolean()
                             ? Optional.of("a disk is nearly full; the Cluster page shows which one")
                             : Optional.empty())
                     .ifPresent(reason -> notices.add(Notice.error("Pushes are rejected:", formatAsSentence(reason))));
@@ -178,7 +192,9 @@ public final class PageDataLoader {
                 .ifPresent(reason -> notices.add(Notice.warning(
                         "Not ready.",
                         formatAsSentence(reason)
-                                + (loaded.isUpToDate() ? " This page is current." : " This page may be out of date."))));
+                                + (loaded.isUpToDate()
+                                        ? " This page is current."
+                                        : " This page may be out of date."))));
         // Startup and shutdown do not indicate a loss of quorum, but a drained node may have lost its quorum as well.
         if (notices.isEmpty() || readiness.isDrained()) {
             loaded.toStalenessWarning.map(this::toNotice).ifPresent(notices::add);
@@ -192,13 +208,15 @@ public final class PageDataLoader {
                 .orElse("");
         return Notice.error(
                 staleness.title,
-                formatAsSentence(staleness.reason) + " Pushes and deletions fail without a quorum. This data may be out of date"
-                        + lastConfirmed + ".");
+                formatAsSentence(staleness.reason)
+                        + " Pushes and deletions fail without a quorum. This data may be out of date" + lastConfirmed
+                        + ".");
     }
 
     private static Notice toNotice(Alarm alarm) {
         return Notice.error(
-                alarm.kind() + " on " + alarm.member() + " since " + DisplayFormat.formatTimeToSecond(alarm.since()) + ":",
+                alarm.kind() + " on " + alarm.member() + " since " + DisplayFormat.formatTimeToSecond(alarm.since())
+                        + ":",
                 formatAsSentence(alarm.detail()));
     }
 
@@ -209,7 +227,8 @@ public final class PageDataLoader {
 
     private static String readThemeCookie(Context ctx) {
         for (HttpCookie cookie : Request.getCookies(Requests.originalRequest(ctx))) {
-            if (cookie.getName().equals(THEME_COOKIE) && List.of("light", "dark").contains(cookie.getValue())) {
+            if (cookie.getName().equals(THEME_COOKIE)
+                    && List.of("light", "dark").contains(cookie.getValue())) {
                 return cookie.getValue();
             }
         }

@@ -79,11 +79,11 @@ final class PageResponse {
                         .toString()),
                 layout.role().hashCode());
         contextHash = Hash64.mix(contextHash, String.valueOf(ctx.queryString()).hashCode());
-        contextHash = Hash64.mix(
-                contextHash, layout.nodeName().hashCode()); // the node may change behind a load balancer
+        contextHash =
+                Hash64.mix(contextHash, layout.nodeName().hashCode()); // the node may change behind a load balancer
         String etag = "W/\""
-                + Long.toHexString(
-                        Hash64.mix(stateHash, Hash64.mix(contextHash, layout.theme().hashCode()))) + "\"";
+                + Long.toHexString(Hash64.mix(
+                        stateHash, Hash64.mix(contextHash, layout.theme().hashCode()))) + "\"";
         ctx.header("ETag", etag);
         if (!etag.equals(ctx.header("If-None-Match"))) {
             return false;

@@ -105,7 +105,9 @@ public final class PageRoutes {
     }
 
     private void serveListPage(Context ctx, PageLayout.Tab tab, ListPages.PageSender sender) {
-        loadAndRender(ctx, loaded -> ListPages.sendPageOrError(sender, ctx, loader.buildLayout(ctx, tab, loaded), loaded.data()));
+        loadAndRender(
+                ctx,
+                loaded -> ListPages.sendPageOrError(sender, ctx, loader.buildLayout(ctx, tab, loaded), loaded.data()));
     }
 
     public void serveJobPage(Context ctx) {
@@ -118,7 +120,8 @@ public final class PageRoutes {
             PageLayout layout = loader.buildLayout(ctx, PageLayout.Tab.GROUPS, loaded);
             Optional<Group> group = key.flatMap(groupingKey -> GroupsV2.findGroup(loaded.stateView(), groupingKey));
             if (group.isEmpty()) {
-                PageResponse.send(ctx, 404, PageRenderer.renderNotFound(layout, "No such group", groupNotFoundMessage(key)));
+                PageResponse.send(
+                        ctx, 404, PageRenderer.renderNotFound(layout, "No such group", groupNotFoundMessage(key)));
             } else if (!PageResponse.trySendNotModified(
                     ctx,
                     layout,
@@ -145,7 +148,8 @@ public final class PageRoutes {
     }
 
     private static String groupNotFoundMessage(Optional<GroupingKey> key) {
-        return key.map(groupingKey -> "Group " + groupingKey + " does not exist. If it was deleted, the trash may still have it.")
+        return key.map(groupingKey ->
+                        "Group " + groupingKey + " does not exist. If it was deleted, the trash may still have it.")
                 .orElse("A group URL must contain each grouping label once, including job: group?job=some_job");
     }
 
@@ -162,7 +166,12 @@ public final class PageRoutes {
                                 .flatMap(report -> report.alarms().stream()))
                 .toList();
         PageLayout layout = loader.buildLayout(
-                ctx, PageLayout.Tab.CLUSTER, loaded, localReport, alarms, view.pushRejectionReason(loaded.isUpToDate()));
+                ctx,
+                PageLayout.Tab.CLUSTER,
+                loaded,
+                localReport,
+                alarms,
+                view.pushRejectionReason(loaded.isUpToDate()));
         ClusterPage page = ClusterPage.of(cluster.id().get(), localReport, view, loaded.isUpToDate());
         PageResponse.send(ctx, 200, PageRenderer.renderCluster(layout, page));
     }
@@ -178,7 +187,8 @@ public final class PageRoutes {
                     cluster.localReport().get(),
                     cluster.statistics().get(),
                     web.telemetryPath());
-            PageResponse.send(ctx, 200, PageRenderer.renderStatus(loader.buildLayout(ctx, PageLayout.Tab.STATUS, loaded), page));
+            PageResponse.send(
+                    ctx, 200, PageRenderer.renderStatus(loader.buildLayout(ctx, PageLayout.Tab.STATUS, loaded), page));
         });
     }
 
@@ -193,7 +203,8 @@ public final class PageRoutes {
                 PageResponse.send(
                         ctx,
                         404,
-                        PageRenderer.renderNotFound(layout, "No such page", "The documentation has no page with this name."));
+                        PageRenderer.renderNotFound(
+                                layout, "No such page", "The documentation has no page with this name."));
             }
         });
     }

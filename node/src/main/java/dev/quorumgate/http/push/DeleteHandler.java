@@ -29,6 +29,7 @@ public final class DeleteHandler {
     }
 
     public void wipe(Context ctx) {
-        ctx.future(() -> deletions.wipe(Requests.clientOf(ctx)).thenAccept(outcome -> PlainResponse.sendEmpty(ctx, 202)));
+        ctx.future(
+                () -> deletions.wipe(Requests.clientOf(ctx)).thenAccept(outcome -> PlainResponse.sendEmpty(ctx, 202)));
     }
 }

@@ -109,7 +109,9 @@ public final class GroupingKeyPath {
     }
 
     private String decodeJobName() {
-        return isJobBase64 ? decodeBase64Component(jobComponent, decodedPrefix -> "in job name " + quote(decodedPrefix)) : jobComponent;
+        return isJobBase64
+                ? decodeBase64Component(jobComponent, decodedPrefix -> "in job name " + quote(decodedPrefix))
+                : jobComponent;
     }
 
     private void parseLabelPairsInto(Map<String, String> labels) {
@@ -131,11 +133,16 @@ public final class GroupingKeyPath {
             if (name.isEmpty()) {
                 throw new RequestException(
                         RefusalReason.MALFORMED,
-                        "improper label name " + quote(rawName) + (hasEmptyComponent ? EMPTY_VALUE_ADVICE : NAME_ADVICE));
+                        "improper label name " + quote(rawName)
+                                + (hasEmptyComponent ? EMPTY_VALUE_ADVICE : NAME_ADVICE));
             }
             labels.put(
                     name.get(),
-                    isBase64 ? decodeBase64Component(value, decodedPrefix -> "for label " + decodeValidUtf8(rawName) + "=" + quote(value)) : value);
+                    isBase64
+                            ? decodeBase64Component(
+                                    value,
+                                    decodedPrefix -> "for label " + decodeValidUtf8(rawName) + "=" + quote(value))
+                            : value);
         }
         if (hasEmptyComponent) {
             throw new RequestException(
@@ -177,7 +184,8 @@ public final class GroupingKeyPath {
         if (validLength < end || digits.length() % 4 == 1) {
             throw new RequestException(
                     RefusalReason.MALFORMED,
-                    "invalid base64 encoding " + errorContext.apply(decodeValidBase64(digits.substring(0, digits.length() / 4 * 4)))
+                    "invalid base64 encoding "
+                            + errorContext.apply(decodeValidBase64(digits.substring(0, digits.length() / 4 * 4)))
                             + ": illegal base64 data at input byte " + Math.min(validLength, end - 1) + BASE64_ADVICE);
         }
         return decodeValidBase64(digits);

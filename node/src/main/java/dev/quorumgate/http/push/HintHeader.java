@@ -35,8 +35,8 @@ public final class HintHeader {
 
     private static String formatHint(GroupingKey key, Hint hint) {
         if (hint instanceof Hint.NoSuchGroup noSuchGroup) {
-            return "no group " + sanitizeForHeader(key.toString()) + "; " + formatGroupCount(noSuchGroup.groupsOfJob()) + " job=\""
-                    + sanitizeForHeader(key.job()) + "\"";
+            return "no group " + sanitizeForHeader(key.toString()) + "; " + formatGroupCount(noSuchGroup.groupsOfJob())
+                    + " job=\"" + sanitizeForHeader(key.job()) + "\"";
         }
         if (hint instanceof Hint.NotRestorable) {
             return "the group cannot be restored, because the trash has no space for it";
@@ -67,7 +67,9 @@ public final class HintHeader {
      */
     private static String sanitizeForHeader(String text) {
         StringBuilder sanitized = new StringBuilder();
-        text.codePoints().limit(EXCERPT_LENGTH_MAX).forEach(c -> sanitized.append(c >= ' ' && c <= '~' ? (char) c : '?'));
+        text.codePoints()
+                .limit(EXCERPT_LENGTH_MAX)
+                .forEach(c -> sanitized.append(c >= ' ' && c <= '~' ? (char) c : '?'));
         return text.codePointCount(0, text.length()) > EXCERPT_LENGTH_MAX
                 ? sanitized.append("...").toString()
                 : sanitized.toString();

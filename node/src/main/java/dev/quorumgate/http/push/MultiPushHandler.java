@@ -50,7 +50,9 @@ public final class MultiPushHandler implements Handler {
         if (result instanceof PushResult.Accepted accepted) {
             HintHeader.add(ctx, accepted.keys().get(0), accepted.hint());
             JsonResponse.send(
-                    ctx, MultiPushResponse.buildAcceptedResult(accepted.keys(), service.settings().nameRules()));
+                    ctx,
+                    MultiPushResponse.buildAcceptedResult(
+                            accepted.keys(), service.settings().nameRules()));
         } else if (result instanceof PushResult.Refused refused) {
             throw refused.refusal();
         }
@@ -61,7 +63,10 @@ public final class MultiPushHandler implements Handler {
                 .thenCompose(pushes -> reads.respondUnfiltered(ctx, (view, out) -> {
                     DryRun dryRun = service.dryRunAll(client, view, pushes);
                     JsonResponse.stream(
-                            ctx, MultiPushResponse.buildDryRunResult(dryRun, service.settings().nameRules()), out);
+                            ctx,
+                            MultiPushResponse.buildDryRunResult(
+                                    dryRun, service.settings().nameRules()),
+                            out);
                 }));
     }
 

@@ -52,8 +52,11 @@ public final class PingHandler implements Handler {
             }
             Optional<Hint> hint = ((PushResult.Accepted) result).hint();
             HintHeader.add(ctx, ping.key(), hint);
-            String warnings = parsed.warning().map(PingHandler::formatWarningLine).orElse("")
-                    + (hint.orElse(null) instanceof Hint.MetricNotice warning ? formatWarningLine(warning.message()) : "");
+            String warnings =
+                    parsed.warning().map(PingHandler::formatWarningLine).orElse("")
+                            + (hint.orElse(null) instanceof Hint.MetricNotice warning
+                                    ? formatWarningLine(warning.message())
+                                    : "");
             PlainResponse.sendText(ctx, 200, warnings.isEmpty() ? "OK" : "OK\n" + warnings);
         }));
     }

@@ -62,7 +62,8 @@ final class PingParser {
      * Matches a path segment that is parsed as a label name, but that the user may have meant to precede a result. A
      * segment that ends in a digit, such as {@code db1}, is probably a host name.
      */
-    private static final Pattern SEGMENT_BEFORE_RESULT = Pattern.compile(".*\\d|fail|status|state|result|exit(_code)?|rc");
+    private static final Pattern SEGMENT_BEFORE_RESULT =
+            Pattern.compile(".*\\d|fail|status|state|result|exit(_code)?|rc");
 
     private static final Pattern EXPLICIT_FAILURE = Pattern.compile("(?i)fail=.*|.*=fail.*");
     private static final Pattern MISPLACED_SUFFIX = Pattern.compile("(start|fail)=.*|.*=(start|log|KILL|TERM)");
@@ -77,7 +78,8 @@ final class PingParser {
     private PingParser() {}
 
     /** Parses a ping request. Labels are name-value pairs, so an unpaired last path segment is the run result. */
-    static ParsedPing parse(RequestPath path, Map<String, List<String>> parameters, String userAgent, NameRules nameRules) {
+    static ParsedPing parse(
+            RequestPath path, Map<String, List<String>> parameters, String userAgent, NameRules nameRules) {
         List<String> segments =
                 List.of(path.decoded().replaceFirst("/$", "").substring(1).split("/", -1));
         if (segments.size() < 3) {
@@ -104,7 +106,8 @@ final class PingParser {
     /**
      * Returns the run result that a parameter or label reports, or empty if it reports none.
      *
-     * @param ignoredNumbers matches the numbers to ignore in a status value, which is not necessarily a process exit code
+     * @param ignoredNumbers matches the numbers to ignore in a status value, which is not necessarily a process exit
+     *     code
      */
     private static Optional<PingResult> parseReportedResult(String name, String rawValue, Pattern ignoredNumbers) {
         String value = rawValue.strip(); // a script with CRLF line endings appends a carriage return
@@ -127,12 +130,13 @@ final class PingParser {
      */
     private void readResultSuffix(String suffix, Map<String, List<String>> queryParameters) {
         result = PingResult.parseLastSegment(suffix.strip())
-                .orElseThrow(() -> malformedPathError(
-                        "the path ends in " + truncateAndQuote(suffix) + ", which is neither start, fail, log nor an exit code"));
+                .orElseThrow(() -> malformedPathError("the path ends in " + truncateAndQuote(suffix)
+                        + ", which is neither start, fail, log nor an exit code"));
         parameters.putAll(queryParameters);
-        queryParameters.forEach((name, values) -> values.forEach(value -> parseReportedResult(name, value, PingResult.NUMBER)
-                .filter(PingResult::isFailure)
-                .ifPresent(this::mergeResult)));
+        queryParameters.forEach(
+                (name, values) -> values.forEach(value -> parseReportedResult(name, value, PingResult.NUMBER)
+                        .filter(PingResult::isFailure)
+                        .ifPresent(this::mergeResult)));
     }
 
     /**
@@ -143,9 +147,10 @@ final class PingParser {
         // runitor always ends its path with the exit code.
         boolean isRunitorExitCode = userAgent.startsWith("runitor")
                 && PingResult.NUMBER.matcher(value).matches();
-        boolean looksFailed =
-                PingResult.parsePathSuffix(value).filter(PingResult::isFailure).isPresent()
-                        && (isRunitorExitCode || SEGMENT_BEFORE_RESULT.matcher(name).matches() || value.startsWith("fail"));
+        boolean looksFailed = PingResult.parsePathSuffix(value)
+                        .filter(PingResult::isFailure)
+                        .isPresent()
+                && (isRunitorExitCode || SEGMENT_BEFORE_RESULT.matcher(name).matches() || value.startsWith("fail"));
         String label = name + "=" + value;
         boolean isUnambiguous = isRunitorExitCode
                 || EXPLICIT_FAILURE.matcher(label).matches()
@@ -162,10 +167,10 @@ final class PingParser {
 
     private void readParameter(String name, String value) {
         int slash = value.lastIndexOf('/');
-        Optional<PingResult> suffixResult =
-                slash >= 0 && PARAMETER_WITH_SUFFIX.matcher(name + "=" + value).matches()
-                        ? PingResult.parseHealthchecksSuffix(value.substring(slash + 1).strip())
-                        : Optional.empty();
+        Optional<PingResult> suffixResult = slash >= 0
+                        && PARAMETER_WITH_SUFFIX.matcher(name + "=" + value).matches()
+                ? PingResult.parseHealthchecksSuffix(value.substring(slash + 1).strip())
+                : Optional.empty();
         suffixResult.ifPresent(this::mergeResult);
         parameters
                 .computeIfAbsent(name, unused -> new ArrayList<>())
@@ -191,16 +196,25 @@ final class PingParser {
             error = ControlCharacters.escape(String.valueOf(e.getMessage()));
         }
         String runId = firstParameterValue("rid");
-        String host =
-                Utf16.truncate(ControlCharacters.escape(firstParameterValue("host").strip().replaceAll("\\s+", " ")), HOST_LENGTH_MAX);
+        String host = Utf16.truncate(
+                ControlCharacters.escape(firstParameterValue("host").strip().replaceAll("\\s+", " ")), HOST_LENGTH_MAX);
         Optional<String> runLabelsWarning = settings.runLabels()
                 .filter(runLabels -> !runLabels.isEmpty()
                         && key.labels().size() > 1
                         && runLabels.stream()
-                                .noneMatch(name -> key.hasLabel(name) || name.isEmpty() || name.equals(JobSettings.HOST)))
+                                .noneMatch(
+                                        name -> key.hasLabel(name) || name.isEmpty() || name.equals(JobSettings.HOST)))
                 .map(runLabels -> "run_labels names no label of this ping; check its spelling");
         return new ParsedPing(
-                new Ping(key, result.signal(), result.exitCode(), runId, host, firstParameterValue("msg"), settings, error),
+                new Ping(
+                        key,
+                        result.signal(),
+                        result.exitCode(),
+                        runId,
+                        host,
+                        firstParameterValue("msg"),
+                        settings,
+                        error),
                 ambiguousInput
                         .filter(unused -> result.equals(PingResult.SUCCESS))
                         .map(input -> "this ping counts as a success, because " + input

@@ -23,7 +23,8 @@ final class PingQuery {
     private static final Pattern QUERY_START = Pattern.compile("\\?(?=\\w++=)");
 
     /** Matches the question mark of the queries that borgmatic appends for Healthchecks and Uptime Kuma. */
-    private static final Pattern BORGMATIC_QUERY_START = Pattern.compile("\\?(?=create=1$|status=(up|down)&msg=\\w++$)");
+    private static final Pattern BORGMATIC_QUERY_START =
+            Pattern.compile("\\?(?=create=1$|status=(up|down)&msg=\\w++$)");
 
     private PingQuery() {}
 
@@ -33,11 +34,11 @@ final class PingQuery {
      * @param query the undecoded query string, so that {@code %3F} remains a literal question mark
      */
     static Map<String, List<String>> parse(String query) {
-        return QueryString.parse(
-                Stream.of(BORGMATIC_QUERY_START.matcher(query).replaceFirst("&").split("&", -1))
-                        .map(parameter -> QUERY_FREE_PARAMETER.matcher(parameter).lookingAt()
-                                ? QUERY_START.matcher(parameter).replaceFirst("&")
-                                : parameter)
-                        .collect(Collectors.joining("&")));
+        return QueryString.parse(Stream.of(
+                        BORGMATIC_QUERY_START.matcher(query).replaceFirst("&").split("&", -1))
+                .map(parameter -> QUERY_FREE_PARAMETER.matcher(parameter).lookingAt()
+                        ? QUERY_START.matcher(parameter).replaceFirst("&")
+                        : parameter)
+                .collect(Collectors.joining("&")));
     }
 }

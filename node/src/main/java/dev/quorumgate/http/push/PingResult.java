@@ -16,7 +16,8 @@ record PingResult(Command.Signal signal, int exitCode) {
 
     private static final Set<String> SUCCESS_WORDS =
             Set.of("up", "ok", "success", "succeeded", "complete", "completed", "done", "finish", "finished");
-    private static final Set<String> SUCCESS_SUFFIXES = Set.of("success", "succeeded", "ok", "up", "complete", "completed");
+    private static final Set<String> SUCCESS_SUFFIXES =
+            Set.of("success", "succeeded", "ok", "up", "complete", "completed");
     private static final Set<String> FAILURE_WORDS =
             Set.of("fail", "failed", "failure", "down", "error", "timeout", "cancelled", "canceled");
     private static final Set<String> START_WORDS = Set.of("start", "started", "run", "running", "in_progress");
@@ -45,7 +46,8 @@ record PingResult(Command.Signal signal, int exitCode) {
     static Optional<PingResult> parsePathSuffix(String text) {
         return parseHealthchecksSuffix(text)
                 .or(() -> parseStatusWord(text)
-                        .filter(result -> result.isFailure() || SUCCESS_SUFFIXES.contains(text.toLowerCase(Locale.ROOT))));
+                        .filter(result ->
+                                result.isFailure() || SUCCESS_SUFFIXES.contains(text.toLowerCase(Locale.ROOT))));
     }
 
     /**
@@ -68,7 +70,8 @@ record PingResult(Command.Signal signal, int exitCode) {
     static Optional<PingResult> parseStatusWord(String text) {
         String word = text.toLowerCase(Locale.ROOT);
         if (FAILURE_WORDS.contains(word) || START_WORDS.contains(word)) {
-            return Optional.of(new PingResult(START_WORDS.contains(word) ? Command.Signal.START : Command.Signal.FAIL, 0));
+            return Optional.of(
+                    new PingResult(START_WORDS.contains(word) ? Command.Signal.START : Command.Signal.FAIL, 0));
         }
         return SUCCESS_WORDS.contains(word) ? Optional.of(SUCCESS) : Optional.empty();
     }
@@ -82,7 +85,9 @@ record PingResult(Command.Signal signal, int exitCode) {
                     .filter(unused -> code >= Integer.MIN_VALUE && code < 1L << Integer.SIZE);
         }
         int signalNumber = SIGNAL_NAMES.indexOf(text.startsWith("SIG") ? text.substring(3) : text) + 1;
-        return signalNumber > 0 ? Optional.of(new PingResult(Command.Signal.EXIT, SIGNAL_EXIT_CODE_BASE + signalNumber)) : Optional.empty();
+        return signalNumber > 0
+                ? Optional.of(new PingResult(Command.Signal.EXIT, SIGNAL_EXIT_CODE_BASE + signalNumber))
+                : Optional.empty();
     }
 
     boolean isFailure() {

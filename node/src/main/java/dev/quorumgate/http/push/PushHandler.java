@@ -59,7 +59,9 @@ public final class PushHandler {
         Client client = Requests.clientOf(ctx);
         try {
             return service.push(
-                    client, new Push(parseGroupingKey(ctx), scope, Requests.header(ctx, Header.CONTENT_TYPE)), bodies.bodyOf(ctx));
+                    client,
+                    new Push(parseGroupingKey(ctx), scope, Requests.header(ctx, Header.CONTENT_TYPE)),
+                    bodies.bodyOf(ctx));
         } catch (RequestException malformed) {
             return CompletableFuture.failedFuture(service.recordRefusal(client, malformed));
         }
@@ -70,7 +72,8 @@ public final class PushHandler {
                 Requests.path(ctx),
                 GroupingKeyPath.PUSH_BASE,
                 service.settings().nameRules());
-        if (key.labels().contains(OTLP_SUFFIX_LABEL) && OtlpResponse.encodingOf(ctx).isPresent()) {
+        if (key.labels().contains(OTLP_SUFFIX_LABEL)
+                && OtlpResponse.encodingOf(ctx).isPresent()) {
             throw new RequestException(
                     RefusalReason.MALFORMED,
                     "this is a path for pushes; OTEL_EXPORTER_OTLP_ENDPOINT must be the gateway's base URL, and OTEL_SERVICE_NAME sets the job");

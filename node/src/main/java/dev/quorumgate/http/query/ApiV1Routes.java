@@ -25,7 +25,12 @@ public final class ApiV1Routes {
     public void serveStatus(Context ctx) {
         allowAllOrigins(ctx);
         JsonResponse.send(
-                ctx, StatusV1.of(node.pushgatewayBuildInfo(), node.pushgatewayFlags(), node.startedAt(), ZoneId.systemDefault()));
+                ctx,
+                StatusV1.of(
+                        node.pushgatewayBuildInfo(),
+                        node.pushgatewayFlags(),
+                        node.startedAt(),
+                        ZoneId.systemDefault()));
     }
 
     public void serveMetrics(Context ctx) {

@@ -81,7 +81,9 @@ public final class GroupRoutesV2 {
     public void deleteGroup(Context ctx) throws InvalidParameterException {
         QueryParameters.of(ctx);
         GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), BASE, nameRules);
-        ctx.future(() -> deletions.deleteGroup(Requests.clientOf(ctx), key).thenAccept(outcome -> sendDeletionResult(ctx, outcome)));
+        ctx.future(() -> deletions
+                .deleteGroup(Requests.clientOf(ctx), key)
+                .thenAccept(outcome -> sendDeletionResult(ctx, outcome)));
     }
 
     public void deleteMatchingGroups(Context ctx) throws InvalidParameterException {
@@ -102,7 +104,10 @@ public final class GroupRoutesV2 {
         if (isDryRun) {
             ctx.future(() -> reads.respondUnfiltered(ctx, (view, out) -> {
                 DeletionService.Preview preview = deletions.previewGroupDeletion(client, view, request);
-                JsonResponse.stream(ctx, GroupsV2.buildDeletionPreview(view, preview.groups(), preview.isPartial(), nameRules), out);
+                JsonResponse.stream(
+                        ctx,
+                        GroupsV2.buildDeletionPreview(view, preview.groups(), preview.isPartial(), nameRules),
+                        out);
             }));
         } else {
             ctx.future(() -> reads.readThenMutate(ctx, view -> deletions.deleteGroups(client, view, request))
@@ -111,8 +116,8 @@ public final class GroupRoutesV2 {
     }
 
     private static SearchQuery parseSearchQuery(Parameters parameters) throws InvalidParameterException {
-        SearchQuery matchers =
-                new SearchQuery(SelectorParser.parseGroupSelector(parameters.allValues(SelectorParser.PARAMETER)), List.of());
+        SearchQuery matchers = new SearchQuery(
+                SelectorParser.parseGroupSelector(parameters.allValues(SelectorParser.PARAMETER)), List.of());
         SearchQuery search = SearchQuery.of(parameters);
         if (!matchers.isEmpty() && !search.isEmpty()) {
             throw new InvalidParameterException(SearchQuery.PARAMETER, "use match or search, not both");
@@ -121,6 +126,7 @@ public final class GroupRoutesV2 {
     }
 
     private static void sendDeletionResult(Context ctx, Outcome.Accepted outcome) {
-        JsonResponse.send(ctx, GroupsV2.buildDeletionResult(outcome.deletedGroups(), Hint.NotRestorable.countIn(outcome)));
+        JsonResponse.send(
+                ctx, GroupsV2.buildDeletionResult(outcome.deletedGroups(), Hint.NotRestorable.countIn(outcome)));
     }
 }

@@ -44,7 +44,8 @@ public final class JobRoutesV2 {
 
     public void listJobs(Context ctx) throws InvalidParameterException {
         JobQuery query = JobQuery.of(QueryParameters.of(ctx, JobQuery.parameterNames()));
-        ctx.future(() -> memberReports.get()
+        ctx.future(() -> memberReports
+                .get()
                 .thenCompose(members -> reads.respond(ctx, (view, out) -> {
                     JobEvaluator evaluator = new JobEvaluator(view, Requests.permissions(ctx, view), Instant.now());
                     JobList jobs = query.findJobs(evaluator);
@@ -64,9 +65,12 @@ public final class JobRoutesV2 {
             ctx.future(() -> reads.respondUnfiltered(
                     ctx,
                     (view, out) -> JsonResponse.stream(
-                            ctx, JobsV2.buildRetirementPreview(view, deletions.previewRetirement(client, view, request)), out)));
+                            ctx,
+                            JobsV2.buildRetirementPreview(view, deletions.previewRetirement(client, view, request)),
+                            out)));
         } else {
-            ctx.future(() -> reads.readThenMutate(ctx, view -> deletions.retire(client, view, request, reader::readLinearizable))
+            ctx.future(() -> reads.readThenMutate(
+                            ctx, view -> deletions.retire(client, view, request, reader::readLinearizable))
                     .thenAccept(result -> JsonResponse.send(ctx, JobsV2.buildRetirementResult(result))));
         }
     }
@@ -79,10 +83,13 @@ public final class JobRoutesV2 {
         String job = QueryParameters.of(ctx, "job").singleValue("job").orElse("");
         Permissions permissions = reads.permissions(ctx);
         AccessControl.rejectIfDenied(permissions.checkForAnyGroup(Permission.SCRAPE));
-        ctx.future(() -> memberReports.get()
+        ctx.future(() -> memberReports
+                .get()
                 .thenAcceptAsync(
                         members -> JsonResponse.send(
-                                ctx, JobsV2.buildRefusedPushList(AccessControl.filterByPermission(permissions, members), job)),
+                                ctx,
+                                JobsV2.buildRefusedPushList(
+                                        AccessControl.filterByPermission(permissions, members), job)),
                         Requests.threadPool(ctx)));
     }
 }

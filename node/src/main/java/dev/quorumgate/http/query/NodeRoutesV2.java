@@ -46,13 +46,24 @@ public final class NodeRoutesV2 {
         // Unlike /-/ready, this route contacts no other node, so it always responds.
         Optional<String> unreadyReason = readiness
                 .notReadyReason()
-                .or(() -> raftStatus.filter(current -> current.leader().isEmpty()).map(current -> "this node has no known leader"));
-        JsonResponse.send(ctx, NodeV2.buildClusterStatus(nodeName, initialMembers, raftStatus, unreadyReason, readiness.unhealthyReason()));
+                .or(() -> raftStatus
+                        .filter(current -> current.leader().isEmpty())
+                        .map(current -> "this node has no known leader"));
+        JsonResponse.send(
+                ctx,
+                NodeV2.buildClusterStatus(
+                        nodeName, initialMembers, raftStatus, unreadyReason, readiness.unhealthyReason()));
     }
 
     public void serveNodeStatus(Context ctx) throws InvalidParameterException {
         QueryParameters.of(ctx);
         JsonResponse.send(
-                ctx, NodeV2.buildNodeStatus(info.pushgatewayBuildInfo(), info.flags(), info.startedAt(), Instant.now(), reader.latestView()));
+                ctx,
+                NodeV2.buildNodeStatus(
+                        info.pushgatewayBuildInfo(),
+                        info.flags(),
+                        info.startedAt(),
+                        Instant.now(),
+                        reader.latestView()));
     }
 }

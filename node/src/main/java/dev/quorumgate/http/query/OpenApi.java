@@ -29,8 +29,8 @@ public final class OpenApi implements Handler {
                 throw new IllegalStateException(RESOURCE + " is missing from the JAR file");
             }
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-            description =
-                    text.replace(DEFAULT_SERVER_URL, "\"url\": \"" + basePath + "\"").getBytes(StandardCharsets.UTF_8);
+            description = text.replace(DEFAULT_SERVER_URL, "\"url\": \"" + basePath + "\"")
+                    .getBytes(StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read " + RESOURCE, e);
         }

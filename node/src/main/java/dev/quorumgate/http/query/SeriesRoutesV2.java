@@ -50,8 +50,9 @@ public final class SeriesRoutesV2 {
                 JsonResponse.stream(ctx, SeriesV2.buildDeletionPreview(matches), out);
             }));
         } else {
-            ctx.future(() -> reads.readThenMutate(ctx, view -> deletions.deleteSeries(client, view, query, expectedCount))
-                    .thenAccept(outcome -> JsonResponse.send(ctx, SeriesV2.buildDeletionResult(outcome))));
+            ctx.future(
+                    () -> reads.readThenMutate(ctx, view -> deletions.deleteSeries(client, view, query, expectedCount))
+                            .thenAccept(outcome -> JsonResponse.send(ctx, SeriesV2.buildDeletionResult(outcome))));
         }
     }
 }

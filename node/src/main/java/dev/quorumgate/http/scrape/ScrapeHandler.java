@@ -107,7 +107,8 @@ public final class ScrapeHandler implements Handler {
                     () -> PlainResponse.runUnchecked(() -> authorizeAndSend(ctx, sections, reader.latestView(), false)),
                     Requests.threadPool(ctx));
         }
-        return readView().handleAsync(
+        return readView()
+                .handleAsync(
                         (view, failure) -> {
                             PlainResponse.runUnchecked(() -> respond(ctx, sections, startNanos, view, failure));
                             return null;
@@ -149,7 +150,9 @@ public final class ScrapeHandler implements Handler {
         Permissions permissions = Requests.permissions(ctx, view);
         boolean isNodeOnly = sections.equals(Set.of(NODE));
         AccessControl.rejectIfDenied(
-                isNodeOnly ? permissions.checkForAllGroups(Permission.SCRAPE) : permissions.checkForAnyGroup(Permission.SCRAPE));
+                isNodeOnly
+                        ? permissions.checkForAllGroups(Permission.SCRAPE)
+                        : permissions.checkForAnyGroup(Permission.SCRAPE));
         try (ResponseLimiter.Slot slot = (isNodeOnly ? nodeLimiter : limiter).acquire(ctx)) {
             memory.runRetainingView(
                     view,
@@ -177,7 +180,8 @@ public final class ScrapeHandler implements Handler {
             nodeFamilies.addAll(metrics.collect());
             nodeFamilies.add(metrics.buildWebInfoGauge(Requests.baseUrl(ctx, web)));
         } else if (sections.contains(JOBS)) {
-            nodeFamilies.addAll(NodeMetrics.collectJobMetrics(new JobEvaluator(view, Requests.permissions(ctx, view), Instant.now())));
+            nodeFamilies.addAll(NodeMetrics.collectJobMetrics(
+                    new JobEvaluator(view, Requests.permissions(ctx, view), Instant.now())));
             nodeFamilies.add(metrics.buildWebInfoGauge(Requests.baseUrl(ctx, web)));
         }
         if (sections.contains(NODE) || stale) {

@@ -34,7 +34,9 @@ public final class AccessLog implements RequestLog {
                 .addKeyValue("method", isUnreadable ? UNREADABLE : truncate(request.getMethod()))
                 .addKeyValue(
                         "path",
-                        isUnreadable ? UNREADABLE : truncate(request.getHttpURI().getPath()))
+                        isUnreadable
+                                ? UNREADABLE
+                                : truncate(request.getHttpURI().getPath()))
                 .addKeyValue("status", response.getStatus())
                 .addKeyValue("bytes", Response.getContentBytesWritten(response))
                 .addKeyValue("duration_ms", TimeUnit.NANOSECONDS.toMicros(nanos) / 1000.0)

@@ -66,8 +66,8 @@ public final class BodyMemoryBudget {
      *
      * @param smallLength the maximum declared length of a body that counts as small
      * @param assumedLength the length reserved for a body without a declared length
-     * @param incrementalForLarge the limit on all incremental reservations beyond which a large body must reserve its full
-     *     length
+     * @param incrementalForLarge the limit on all incremental reservations beyond which a large body must reserve its
+     *     full length
      * @param incrementalForUnknown the corresponding limit for the first bytes of a body of unknown length, which only
      *     appears small
      * @param incrementalForSmall the corresponding limit for a small body
@@ -185,7 +185,8 @@ public final class BodyMemoryBudget {
             long smallMax = length == UNKNOWN_LENGTH ? limits.incrementalForUnknown() : limits.incrementalForSmall();
             long usedMax = length == UNKNOWN_LENGTH ? limits.totalForUnknown() : limits.total();
             boolean fits = pool == incremental
-                    && incremental.bytes - reservedBytes + requestedBytes <= (isSmall() ? smallMax : limits.incrementalForLarge())
+                    && incremental.bytes - reservedBytes + requestedBytes
+                            <= (isSmall() ? smallMax : limits.incrementalForLarge())
                     && usedBytes() - reservedBytes + requestedBytes <= usedMax;
             if (fits) {
                 chargeToPool(incremental, requestedBytes);
@@ -194,7 +195,8 @@ public final class BodyMemoryBudget {
         }
 
         private boolean tryToReserveFullLength() {
-            long bytes = Math.max(requestedBytes, length == UNKNOWN_LENGTH ? limits.assumedLength() : OVERHEAD_BYTES + length);
+            long bytes = Math.max(
+                    requestedBytes, length == UNKNOWN_LENGTH ? limits.assumedLength() : OVERHEAD_BYTES + length);
             boolean fits = fullLength.reservations.isEmpty()
                     || fullLength.reservations.iterator().next() == this
                     || usedBytes() - reservedBytes + bytes <= limits.totalForFullLength();

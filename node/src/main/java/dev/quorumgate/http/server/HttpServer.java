@@ -97,8 +97,8 @@ public final class HttpServer implements Closeable {
             inheritedSocket.ifPresentOrElse(
                     socket -> config.jetty.addConnector((server, http) -> createConnector(server, http, socket)),
                     () -> web.listenAddresses()
-                            .forEach(address ->
-                                    config.jetty.addConnector((server, http) -> createConnector(server, http, address))));
+                            .forEach(address -> config.jetty.addConnector(
+                                    (server, http) -> createConnector(server, http, address))));
             api.accept(config);
             // Runs after the API setup, so that these handlers wrap the handlers that the API adds.
             config.jetty.modifyServer(server -> configure(server, web.routePrefix()));
@@ -115,8 +115,9 @@ public final class HttpServer implements Closeable {
     public static HttpServer start(
             Consumer<JavalinConfig> api, NodeConfig.Web web, WebConfigFile webConfig, ServerLimits limits)
             throws IOException {
-        Optional<ServerSocketChannel> inheritedSocket =
-                web.systemdSocket() ? Optional.of(SocketActivationConnector.inheritedSocket(System.getenv())) : Optional.empty();
+        Optional<ServerSocketChannel> inheritedSocket = web.systemdSocket()
+                ? Optional.of(SocketActivationConnector.inheritedSocket(System.getenv()))
+                : Optional.empty();
         HttpServer server;
         try {
             server = new HttpServer(api, web, webConfig, limits, inheritedSocket);
@@ -178,7 +179,8 @@ public final class HttpServer implements Closeable {
     }
 
     private ServerConnector createConnector(Server server, HttpConfiguration http, ListenAddress address) {
-        ServerConnector connector = registerConnector(new GracefulConnector(server, -1, this::canKeepAlive, createConnectionFactories(http)));
+        ServerConnector connector = registerConnector(
+                new GracefulConnector(server, -1, this::canKeepAlive, createConnectionFactories(http)));
         if (!address.host().isEmpty()) {
             connector.setHost(address.host());
         }
@@ -192,16 +194,19 @@ public final class HttpServer implements Closeable {
         return connector;
     }
 
-    private ServerConnector createConnector(Server server, HttpConfiguration http, ServerSocketChannel inheritedSocket) {
+    private ServerConnector createConnector(
+            Server server, HttpConfiguration http, ServerSocketChannel inheritedSocket) {
         try {
-            return registerConnector(new SocketActivationConnector(server, inheritedSocket, this::canKeepAlive, createConnectionFactories(http)));
+            return registerConnector(new SocketActivationConnector(
+                    server, inheritedSocket, this::canKeepAlive, createConnectionFactories(http)));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
     private boolean canKeepAlive() {
-        return connectionCount() < limits.connections().keepAliveMax() - equivalentHttpConnections(grpcConnections.get()) / 4 * 3;
+        return connectionCount()
+                < limits.connections().keepAliveMax() - equivalentHttpConnections(grpcConnections.get()) / 4 * 3;
     }
 
     /**
@@ -227,7 +232,8 @@ public final class HttpServer implements Closeable {
     }
 
     private void updateConnectionLimit(int grpcCount) {
-        connectionLimit().setMaxNetworkConnectionCount(limits.connections().max() - equivalentHttpConnections(grpcCount));
+        connectionLimit()
+                .setMaxNetworkConnectionCount(limits.connections().max() - equivalentHttpConnections(grpcCount));
     }
 
     private NetworkConnectionLimit connectionLimit() {

@@ -41,7 +41,8 @@ public final class LinearizableReads {
         return respondUnfiltered(
                 ctx,
                 (view, out) -> responder.writeResponse(
-                        AccessControl.filterByPermission(Requests.permissions(ctx, view), view, Permission.SCRAPE), out));
+                        AccessControl.filterByPermission(Requests.permissions(ctx, view), view, Permission.SCRAPE),
+                        out));
     }
 
     /**
@@ -54,7 +55,8 @@ public final class LinearizableReads {
                     throw toUnavailableError(Futures.unwrap(failure));
                 })
                 .thenAcceptAsync(
-                        view -> PlainResponse.runUnchecked(() -> respondWithinLimits(ctx, view, responder)), Requests.threadPool(ctx));
+                        view -> PlainResponse.runUnchecked(() -> respondWithinLimits(ctx, view, responder)),
+                        Requests.threadPool(ctx));
     }
 
     /**

@@ -23,7 +23,8 @@ import org.eclipse.jetty.server.Request;
  */
 public final class NormalizedRequest extends Request.Wrapper {
     /**
-     * The marker prepended to paths outside the route prefix. No result of {@link #escapeForRouting} starts with this marker.
+     * The marker prepended to paths outside the route prefix. No result of {@link #escapeForRouting} starts with this
+     * marker.
      */
     public static final String OUTSIDE_PREFIX = "/~outside";
 
@@ -126,9 +127,9 @@ public final class NormalizedRequest extends Request.Wrapper {
     public String getMethod() {
         String method = super.getMethod();
         if (ROUTED_METHODS.contains(method)) {
-return method;
-}
-return method.equals("HEAD") ? "GET" : "OTHER";
+            return method;
+        }
+        return method.equals("HEAD") ? "GET" : "OTHER";
     }
 
     /**

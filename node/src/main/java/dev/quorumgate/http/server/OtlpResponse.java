@@ -51,6 +51,8 @@ public final class OtlpResponse {
         send(
                 ctx,
                 otlpStatus,
-                Status.newBuilder().setMessage(ControlCharacters.escape(message)).build());
+                Status.newBuilder()
+                        .setMessage(ControlCharacters.escape(message))
+                        .build());
     }
 }

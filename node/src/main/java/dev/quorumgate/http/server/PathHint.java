@@ -35,7 +35,9 @@ final class PathHint {
             return formatOtlpHint(prefix);
         }
         int jobIndex = components.indexOf(GroupingKey.JOB);
-        if (jobIndex >= 0 && jobIndex + 1 < components.size() && Requests.rawPath(ctx).length() <= PATH_LENGTH_MAX) {
+        if (jobIndex >= 0
+                && jobIndex + 1 < components.size()
+                && Requests.rawPath(ctx).length() <= PATH_LENGTH_MAX) {
             String group = buildGroupPath(components, jobIndex, prefix);
             return method.equals("GET")
                     ? "\nthe group is shown at GET " + prefix + ErrorResponses.API_V2 + "/groups/" + group
@@ -55,10 +57,12 @@ final class PathHint {
                 && Requests.rawPath(ctx).length() <= PATH_LENGTH_MAX) {
             return "\na push needs a job: " + prefix + "/" + METRICS + "/job/JOB/" + String.join("/", labels);
         }
-        boolean isOtherProtocol = !components.isEmpty() && OTHER_PROTOCOL_SUFFIXES.contains(components.get(components.size() - 1));
-        String otlpHint = components.size() <= 1 && OtlpResponse.encodingOf(ctx).isPresent() ? formatOtlpHint(prefix) : "";
-        return otlpHint + (isOtherProtocol ? "\nremote write is not supported; text" : "\na push") + " goes to " + prefix + "/"
-                + METRICS + "/job/JOB, then /NAME/VALUE for each further label";
+        boolean isOtherProtocol =
+                !components.isEmpty() && OTHER_PROTOCOL_SUFFIXES.contains(components.get(components.size() - 1));
+        String otlpHint =
+                components.size() <= 1 && OtlpResponse.encodingOf(ctx).isPresent() ? formatOtlpHint(prefix) : "";
+        return otlpHint + (isOtherProtocol ? "\nremote write is not supported; text" : "\na push") + " goes to "
+                + prefix + "/" + METRICS + "/job/JOB, then /NAME/VALUE for each further label";
     }
 
     /**

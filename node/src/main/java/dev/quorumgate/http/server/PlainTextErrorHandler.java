@@ -19,8 +19,9 @@ final class PlainTextErrorHandler {
         int code = response.getStatus();
         String status = code + " " + HttpStatus.getMessage(code);
         Object message = request.getAttribute(ErrorHandler.ERROR_MESSAGE);
-        String body =
-                message == null || status.endsWith(message.toString()) ? status + hintForStatus(code) : status + ": " + message;
+        String body = message == null || status.endsWith(message.toString())
+                ? status + hintForStatus(code)
+                : status + ": " + message;
         response.getHeaders().put(HttpHeader.CONTENT_TYPE, PlainResponse.PLAIN_TEXT);
         response.getHeaders().put("X-Content-Type-Options", "nosniff");
         Content.Sink.write(response, true, body + "\n", callback);

@@ -27,8 +27,8 @@ public final class PushQueueHandler extends Handler.Wrapper {
     /**
      * Creates the handler.
      *
-     * @param authenticator authenticates a request before it enters Javalin, so that waiting for the password check also
-     *     uses little memory
+     * @param authenticator authenticates a request before it enters Javalin, so that waiting for the password check
+     *     also uses little memory
      */
     public PushQueueHandler(ServerLimits limits, Function<Request, CompletableFuture<Boolean>> authenticator) {
         this.queue = limits.pushes();
@@ -60,7 +60,8 @@ public final class PushQueueHandler extends Handler.Wrapper {
      * heap rather than in the socket, so they are charged to the queue.
      */
     private CompletableFuture<Boolean> reserveBodyMemory(Request request, QueueTicket ticket) {
-        CompletableFuture<Boolean> reserved = bodies.reserveInitialMemory(request, ticket).thenApply(granted -> true);
+        CompletableFuture<Boolean> reserved =
+                bodies.reserveInitialMemory(request, ticket).thenApply(granted -> true);
         if (!reserved.isDone() && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2) {
             ticket.reserveBuffer(ServerLimits.STREAM_WINDOW_BYTES);
         }

@@ -21,7 +21,8 @@ public final class QueryString {
         List<String> values = new ArrayList<>();
         for (String parameter : query.split("&", -1)) {
             int equalsIndex = parameter.indexOf('=');
-            if (decodeLeniently(equalsIndex < 0 ? parameter : parameter.substring(0, equalsIndex)).equals(name)) {
+            if (decodeLeniently(equalsIndex < 0 ? parameter : parameter.substring(0, equalsIndex))
+                    .equals(name)) {
                 values.add(equalsIndex < 0 ? "" : decodeLeniently(parameter.substring(equalsIndex + 1)));
             }
         }

@@ -27,8 +27,8 @@ public final class QueueTicket {
     private static final long PRECHARGED_BYTES_MAX = 64 << 10;
 
     /**
-     * The lifecycle state of a ticket, which determines how the queue counts it. Only {@link PushQueue#transition} changes
-     * the state.
+     * The lifecycle state of a ticket, which determines how the queue counts it. Only {@link PushQueue#transition}
+     * changes the state.
      */
     enum State {
         /** Not yet enqueued. Moves to {@link #ADMITTING}, or to {@link #UNCOUNTED} if the queue is full. */
@@ -90,7 +90,8 @@ public final class QueueTicket {
      */
     public void declareBody(long declaredLength, boolean isCompressed) {
         this.isCompressed = isCompressed;
-        this.estimatedBytes = queue.estimateMemory(declaredLength > PRECHARGED_BYTES_MAX ? 0 : Math.max(0, declaredLength), isCompressed);
+        this.estimatedBytes = queue.estimateMemory(
+                declaredLength > PRECHARGED_BYTES_MAX ? 0 : Math.max(0, declaredLength), isCompressed);
     }
 
     /**
@@ -98,11 +99,13 @@ public final class QueueTicket {
      * handler runs without a permit.
      *
      * @param isAuthenticated completes with whether the client was authenticated
-     * @param reserveMemory reserves body memory after authentication; its future completes with true when the body may be
-     *     read, or with false if the body will not be read
+     * @param reserveMemory reserves body memory after authentication; its future completes with true when the body may
+     *     be read, or with false if the body will not be read
      */
     public void enqueue(
-            CompletableFuture<Boolean> isAuthenticated, Supplier<CompletableFuture<Boolean>> reserveMemory, Runnable handler) {
+            CompletableFuture<Boolean> isAuthenticated,
+            Supplier<CompletableFuture<Boolean>> reserveMemory,
+            Runnable handler) {
         if (!queue.evictInactiveUntil(this::tryToTakeSlot)) {
             isRejected = true;
             moveTo(State.UNCOUNTED);

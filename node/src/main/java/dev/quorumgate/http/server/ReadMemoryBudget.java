@@ -108,8 +108,8 @@ public final class ReadMemoryBudget {
                 release(retained, deadline);
             }
         }
-        return () ->
-                views.stream().mapToLong(OldView::retainedBytes).max().orElse(0) + (long) RESPONSE_BYTES * responses.size();
+        return () -> views.stream().mapToLong(OldView::retainedBytes).max().orElse(0)
+                + (long) RESPONSE_BYTES * responses.size();
     }
 
     /**

@@ -56,7 +56,8 @@ public final class RequestBodies {
      */
     public record MinDataRate(Duration grace, long bytesPerSecond, Duration lagMax) {
         /** The default rate, which allows about five minutes for an 8 MiB body. */
-        public static final MinDataRate DEFAULT = new MinDataRate(Duration.ofSeconds(30), 32 << 10, Duration.ofSeconds(2));
+        public static final MinDataRate DEFAULT =
+                new MinDataRate(Duration.ofSeconds(30), 32 << 10, Duration.ofSeconds(2));
 
         long transferNanos(long bytes) {
             return TimeUnit.SECONDS.toNanos(1) * bytes / bytesPerSecond;
@@ -136,8 +137,8 @@ public final class RequestBodies {
         BufferingReader body = new BufferingReader(request, declaredLength, ticket);
         body.run();
         return body.completion
-                .thenCompose(done ->
-                        ticket.map(queueTicket -> queueTicket.resume(body.bytes.length())).orElse(COMPLETED))
+                .thenCompose(done -> ticket.map(queueTicket -> queueTicket.resume(body.bytes.length()))
+                        .orElse(COMPLETED))
                 .whenComplete((permit, failure) -> body.reservation.close())
                 .thenApply(permit -> body.bytes);
     }
@@ -262,7 +263,9 @@ public final class RequestBodies {
         }
 
         private boolean readAvailable() throws Throwable {
-            for (Content.Chunk chunk = pendingChunk == null ? request.read() : pendingChunk; chunk != null; chunk = request.read()) {
+            for (Content.Chunk chunk = pendingChunk == null ? request.read() : pendingChunk;
+                    chunk != null;
+                    chunk = request.read()) {
                 if (Content.Chunk.isFailure(chunk)) {
                     throw incompleteBodyError(chunk.getFailure());
                 }
@@ -300,7 +303,10 @@ public final class RequestBodies {
         }
 
         private synchronized void checkTimeout() {
-            long remainingNanos = minDataRate.grace().toNanos() + minDataRate.transferNanos(length) + pausedNanos() - NanoTime.since(startNanos);
+            long remainingNanos = minDataRate.grace().toNanos()
+                    + minDataRate.transferNanos(length)
+                    + pausedNanos()
+                    - NanoTime.since(startNanos);
             if (!isDone && remainingNanos > 0) {
                 timer = scheduler.schedule(this::checkTimeout, remainingNanos, TimeUnit.NANOSECONDS);
             } else {
@@ -346,7 +352,9 @@ public final class RequestBodies {
                 throw limit.newTooLargeException();
             }
             reservation.recordReceived(chunkBytes);
-            return isTinyBody(declaredLength) ? COMPLETED : reservation.growTo(requiredCapacity(chunkBytes), declaredLength);
+            return isTinyBody(declaredLength)
+                    ? COMPLETED
+                    : reservation.growTo(requiredCapacity(chunkBytes), declaredLength);
         }
 
         /**

@@ -30,7 +30,10 @@ public final class RequestFailureHandler {
     public static void handle(Throwable failure, Context ctx) {
         Throwable cause = Futures.unwrap(failure);
         if (isConnectionFailure(cause)) {
-            logger.debug("the client at {} disconnected, or is not reading its response", Requests.remoteAddress(ctx), cause);
+            logger.debug(
+                    "the client at {} disconnected, or is not reading its response",
+                    Requests.remoteAddress(ctx),
+                    cause);
             PlainResponse.abort(Requests.originalRequest(ctx));
             return;
         }

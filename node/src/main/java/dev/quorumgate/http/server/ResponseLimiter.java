@@ -58,7 +58,8 @@ public final class ResponseLimiter {
                     .max(Comparator.comparing(Slot::lagNanos))
                     .orElseThrow(() -> new RequestException(
                             RefusalReason.UNAVAILABLE,
-                            "this node is already sending " + concurrencyMax + " other " + responseKind + "; try again soon"));
+                            "this node is already sending " + concurrencyMax + " other " + responseKind
+                                    + "; try again soon"));
             slowest.abort();
         }
         Slot slot = new Slot(ctx);

@@ -42,7 +42,8 @@ final class TlsServer {
 
         void configure(WebConfig.Tls tls, TlsMaterial material) throws GeneralSecurityException {
             setSslContext(material.createSslContext(tls));
-            setWantClientAuth(tls.clientAuth().requestsCertificate() && !tls.clientAuth().requiresCertificate());
+            setWantClientAuth(
+                    tls.clientAuth().requestsCertificate() && !tls.clientAuth().requiresCertificate());
             setNeedClientAuth(tls.clientAuth().requiresCertificate());
             setExcludeProtocols();
             setIncludeProtocols(tls.protocols().toArray(String[]::new));

@@ -31,8 +31,11 @@ public record TrustedProxies(List<AddressRange> proxies) implements HttpConfigur
                 || !isTrusted(peer.getAddress())) {
             return request;
         }
-        InetAddress client = resolveClientAddress(peer.getAddress(), request.getHeaders().getValuesList(HttpHeader.X_FORWARDED_FOR));
-        return client.equals(peer.getAddress()) ? request : withRemoteAddress(new InetSocketAddress(client, 0), request);
+        InetAddress client =
+                resolveClientAddress(peer.getAddress(), request.getHeaders().getValuesList(HttpHeader.X_FORWARDED_FOR));
+        return client.equals(peer.getAddress())
+                ? request
+                : withRemoteAddress(new InetSocketAddress(client, 0), request);
     }
 
     /** Returns the address of the client, given the values of {@code X-Forwarded-For}. */
@@ -41,7 +44,8 @@ public record TrustedProxies(List<AddressRange> proxies) implements HttpConfigur
         InetAddress client = peer;
         for (int end = hops.length(); end > 0 && isTrusted(client); ) {
             int comma = hops.lastIndexOf(',', end - 1);
-            Optional<InetAddress> hop = parseAddress(hops.substring(comma + 1, end).strip());
+            Optional<InetAddress> hop =
+                    parseAddress(hops.substring(comma + 1, end).strip());
             if (hop.isEmpty()) {
                 break;
             }

@@ -55,7 +55,8 @@ public final class UnmatchedRequests {
         NormalizedRequest request = NormalizedRequest.of(ctx);
         String method = Requests.method(ctx);
         String path = request.path()
-                .map(relativePath -> relativePath.withEncodedSlashesAsSeparators().decoded())
+                .map(relativePath ->
+                        relativePath.withEncodedSlashesAsSeparators().decoded())
                 .orElse("/");
         String trimmed = new RequestPath(path).withoutTrailingSlashes().decoded();
         if (request.pathError().isPresent()) {

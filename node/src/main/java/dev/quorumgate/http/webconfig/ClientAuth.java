@@ -12,7 +12,8 @@ public enum ClientAuth {
     VERIFY_IF_GIVEN("VerifyClientCertIfGiven"),
     REQUIRE_AND_VERIFY("RequireAndVerifyClientCert");
 
-    static final List<String> CONFIG_NAMES = Stream.of(values()).map(each -> each.configName).toList();
+    static final List<String> CONFIG_NAMES =
+            Stream.of(values()).map(each -> each.configName).toList();
 
     private final String configName;
 
@@ -21,7 +22,9 @@ public enum ClientAuth {
     }
 
     static Optional<ClientAuth> of(String configName) {
-        return Stream.of(values()).filter(each -> each.configName.equals(configName)).findFirst();
+        return Stream.of(values())
+                .filter(each -> each.configName.equals(configName))
+                .findFirst();
     }
 
     public boolean requestsCertificate() {

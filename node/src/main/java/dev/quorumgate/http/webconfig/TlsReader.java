@@ -32,8 +32,9 @@ record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> errors) {
         Optional<PemSource> certificate = readPemSource("cert_file", "cert");
         Optional<PemSource> key = readPemSource("key_file", "key");
         Optional<PemSource> clientCa = readPemSource("client_ca_file", "client_ca");
-        ClientAuth clientAuth =
-                section.readScalar("client_auth_type").map(TlsReader::parseClientAuth).orElse(ClientAuth.NONE);
+        ClientAuth clientAuth = section.readScalar("client_auth_type")
+                .map(TlsReader::parseClientAuth)
+                .orElse(ClientAuth.NONE);
         List<YamlMapping.Scalar> allowedNames = section.readScalarList("client_allowed_sans");
         List<String> protocols = readProtocols();
         List<String> suites = readCipherSuites(protocols);
@@ -82,7 +83,8 @@ record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> errors) {
         }
         SourcePosition position = name.get().position();
         try {
-            Path path = position.file().toAbsolutePath().resolveSibling(name.get().value());
+            Path path =
+                    position.file().toAbsolutePath().resolveSibling(name.get().value());
             return Optional.of(PemSource.ofFile(position, path));
         } catch (InvalidPathException e) {
             name.get().reject("not a file name");
@@ -139,7 +141,8 @@ record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> errors) {
         }
         for (YamlMapping.Scalar name : suiteNames) {
             if (!CipherSuites.isSupported(name.value())) {
-                errors.addWarning(name.position(), "cipher_suites: this version of Java does not support " + name.value());
+                errors.addWarning(
+                        name.position(), "cipher_suites: this version of Java does not support " + name.value());
             } else if (!CipherSuites.TLS13_SUITES.contains(name.value())) {
                 suites.add(name.value());
             }

@@ -176,8 +176,7 @@ public final class WebConfigFile implements Closeable {
                     .flatMap(Optional::stream)
                     .flatMap(source -> source.file().stream())
                     .toList());
-            return TlsMaterial.load(tls, errors)
-                    .map(loaded -> keepValidCertificate(loaded, tls.certificate(), errors));
+            return TlsMaterial.load(tls, errors).map(loaded -> keepValidCertificate(loaded, tls.certificate(), errors));
         });
     }
 
@@ -193,8 +192,8 @@ public final class WebConfigFile implements Closeable {
         }
         TlsMaterial current = state.tls().get();
         CertificateChain previous = current.certificateChain();
-        CertificateChain next =
-                CertificateChain.buildPathTo(List.of(previous.caName()), loaded.certificateChain().certificates());
+        CertificateChain next = CertificateChain.buildPathTo(
+                List.of(previous.caName()), loaded.certificateChain().certificates());
         Instant now = Instant.now();
         if (!previous.isValidAt(now) || !next.caName().equals(previous.caName())) {
             // Clients may trust a CA in the middle of either chain, so only the leaves are certain to matter.

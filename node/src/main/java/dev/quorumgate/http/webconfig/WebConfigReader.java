@@ -64,8 +64,9 @@ record WebConfigReader(ValidationErrors<SourcePosition> errors) {
         boolean http2 = http.map(section -> section.readBoolean("http2", true)).orElse(true);
         SortedMap<String, String> headers = http.map(this::readHeaders).orElseGet(TreeMap::new);
         Optional<WebConfig.RateLimit> rateLimit = root.readMapping("rate_limit").flatMap(this::readRateLimit);
-        Map<String, Secret> passwords =
-                root.readMapping("basic_auth_users").map(this::readPasswordHashes).orElse(Map.of());
+        Map<String, Secret> passwords = root.readMapping("basic_auth_users")
+                .map(this::readPasswordHashes)
+                .orElse(Map.of());
         http.ifPresent(YamlMapping::rejectUnknownKeys);
         root.rejectUnknownKeys();
         return new WebConfig(tls, http2, headers, rateLimit, passwords, errors.warnings());
@@ -79,12 +80,13 @@ record WebConfigReader(ValidationErrors<SourcePosition> errors) {
             if (allowed == null) {
                 errors.add(
                         section.get().positionOf(name),
-                        "the header " + YamlValueFormatter.quoteOrRedact(name) + " cannot be set here; " + unsupportedHeaderHint(name));
+                        "the header " + YamlValueFormatter.quoteOrRedact(name) + " cannot be set here; "
+                                + unsupportedHeaderHint(name));
             } else if (!HEADER_VALUE.matcher(text.value()).matches()) {
                 text.reject("expected one line of ASCII characters");
             } else if (!allowed.isEmpty() && !text.value().isEmpty() && !allowed.contains(text.value())) {
-                text.reject(
-                        "expected " + String.join(" or ", allowed) + ", got " + YamlValueFormatter.quoteOrRedact(text.value()));
+                text.reject("expected " + String.join(" or ", allowed) + ", got "
+                        + YamlValueFormatter.quoteOrRedact(text.value()));
             } else if (!text.value().isEmpty()) {
                 headers.put(name, text.value());
             }
@@ -95,7 +97,8 @@ record WebConfigReader(ValidationErrors<SourcePosition> errors) {
     private static String unsupportedHeaderHint(String header) {
         return header.toLowerCase(Locale.ROOT).startsWith("access-control-")
                 ? "to let web pages of other origins push, start the node with --web.cors.origin"
-                : YamlValueFormatter.suggestSpelling(header, HEADERS.keySet()) + " Allowed headers are " + HEADERS.keySet();
+                : YamlValueFormatter.suggestSpelling(header, HEADERS.keySet()) + " Allowed headers are "
+                        + HEADERS.keySet();
     }
 
     private Optional<WebConfig.RateLimit> readRateLimit(YamlMapping section) {
@@ -104,7 +107,8 @@ record WebConfigReader(ValidationErrors<SourcePosition> errors) {
                 .filter(duration -> !duration.isZero());
         Optional<YamlMapping.Scalar> burst = section.readScalar("burst");
         // An invalid burst counts as 1, to avoid follow-on errors.
-        int burstSize = burst.flatMap(text -> text.parse(WebConfigReader::parseBurst, "a number from 0 to " + BURST_MAX))
+        int burstSize = burst.flatMap(
+                        text -> text.parse(WebConfigReader::parseBurst, "a number from 0 to " + BURST_MAX))
                 .orElse(burst.isEmpty() ? 0 : 1);
         section.rejectUnknownKeys();
         if (interval.isPresent() && burstSize == 0) {

@@ -54,7 +54,9 @@ public final class Decimals {
         }
         long integerPart = (long) magnitude;
         if (integerPart == magnitude && magnitude < EXACT_WHOLE_END) {
-            return integerPart < PLAIN_WHOLE_END ? writeDigits(integerPart, out, start) : writeDecimal(integerPart, 0, out, start);
+            return integerPart < PLAIN_WHOLE_END
+                    ? writeDigits(integerPart, out, start)
+                    : writeDecimal(integerPart, 0, out, start);
         }
         long bits = Double.doubleToRawLongBits(magnitude);
         int exponent = ShortestDecimal.decimalExponent(bits);

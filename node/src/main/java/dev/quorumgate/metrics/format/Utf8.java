@@ -3,7 +3,10 @@ package dev.quorumgate.metrics.format;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes UTF-8 strictly. The JDK's {@code String} replaces malformed bytes with U+FFFD, but a push must not be changed. */
+/**
+ * Decodes UTF-8 strictly. The JDK's {@code String} replaces malformed bytes with U+FFFD, but a push must not be
+ * changed.
+ */
 public final class Utf8 {
     private Utf8() {}
 

@@ -5,8 +5,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches the decoded values of short byte sequences, because jobs push the same names and HELP texts repeatedly. A new entry
- * replaces the one in its slot, so the cache never takes more than about two megabytes. Thread-safe.
+ * Caches the decoded values of short byte sequences, because jobs push the same names and HELP texts repeatedly. A new
+ * entry replaces the one in its slot, so the cache never takes more than about two megabytes. Thread-safe.
  */
 public final class BytesCache<V> {
     private static final int SLOTS = 2048;

@@ -9,11 +9,12 @@ import java.util.Set;
  * name are hashed, because resource attributes can contain secrets. See {@code docs/internals/otlp.md}.
  *
  * @param resourceHash the hash of all resource attributes
- * @param attributeHashes one sorted entry per resource attribute, with 16 bits of the key's hash and 16 bits of the value's
- *     hash
+ * @param attributeHashes one sorted entry per resource attribute, with 16 bits of the key's hash and 16 bits of the
+ *     value's hash
  * @param nameHash the hash of the instance ID and process ID, or 0 if both are absent
  * @param host the {@code host.name} attribute, which may be empty
- * @param parentPidHash the attribute entry that the parent process has for its process ID, or 0 if the export names no parent
+ * @param parentPidHash the attribute entry that the parent process has for its process ID, or 0 if the export names no
+ *     parent
  * @param contentHash the content hash of a delta export that another process could also send, otherwise 0
  * @param startNanos the earliest start time of the cumulative points, or else of the delta points, or else
  *     {@code timeNanos}
@@ -86,7 +87,17 @@ public record ExportingProcess(
         Set<Trait> newTraits = EnumSet.of(Trait.SIBLING);
         newTraits.addAll(traits);
         return new ExportingProcess(
-                keys, resourceHash, attributeHashes, nameHash, host, parentPidHash, contentHash, startNanos, timeNanos, newTraits, warnings);
+                keys,
+                resourceHash,
+                attributeHashes,
+                nameHash,
+                host,
+                parentPidHash,
+                contentHash,
+                startNanos,
+                timeNanos,
+                newTraits,
+                warnings);
     }
 
     public ExportingProcess withWarnings(List<Warning> addedWarnings) {

@@ -5,8 +5,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The name, type, HELP text and unit of a metric family. Immutable. The families of many groups share instances, because their
- * metadata is usually equal.
+ * The name, type, HELP text and unit of a metric family. Immutable. The families of many groups share instances,
+ * because their metadata is usually equal.
  */
 public final class FamilyMetadata {
     private final String name;

@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The labels in the path of a push: {@code job} and any number of others. Two keys are equal if their labels are, whatever their
- * order and spelling in the path. Keys are sorted by job first, then by the other labels in the order of their names.
+ * The labels in the path of a push: {@code job} and any number of others. Two keys are equal if their labels are,
+ * whatever their order and spelling in the path. Keys are sorted by job first, then by the other labels in the order of
+ * their names.
  */
 public final class GroupingKey implements Comparable<GroupingKey> {
     /** The label that every grouping key has. */

@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * A 64-bit hash that is the same on every machine and in every release, because it is part of the replicated state. It detects
- * accidental differences, and does not protect against attacks.
+ * A 64-bit hash that is the same on every machine and in every release, because it is part of the replicated state. It
+ * detects accidental differences, and does not protect against attacks.
  */
 public final class Hash64 {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);

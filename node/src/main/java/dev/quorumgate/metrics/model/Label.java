@@ -5,7 +5,10 @@ import dev.quorumgate.common.text.Utf16;
 import java.util.Comparator;
 import java.util.List;
 
-/** A label name and its value, both {@linkplain Utf16#isWellFormed well-formed}. An empty value differs from an absent label. */
+/**
+ * A label name and its value, both {@linkplain Utf16#isWellFormed well-formed}. An empty value differs from an absent
+ * label.
+ */
 public record Label(String name, String value) {
     /** Sorts by name, as labels are stored and exposed. */
     public static final Comparator<Label> BY_NAME = (a, b) -> CodePointOrder.compare(a.name, b.name);

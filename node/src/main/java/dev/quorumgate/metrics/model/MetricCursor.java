@@ -75,7 +75,12 @@ public final class MetricCursor {
             offsetA = labelsStartA + varintAt(a, offsetA + 1);
             offsetB = labelsStartB + varintAt(b, offsetB + 1);
             if (!Arrays.equals(
-                    a, labelsStartA, skipLabels(a, labelsStartA, offsetA), b, labelsStartB, skipLabels(b, labelsStartB, offsetB))) {
+                    a,
+                    labelsStartA,
+                    skipLabels(a, labelsStartA, offsetA),
+                    b,
+                    labelsStartB,
+                    skipLabels(b, labelsStartB, offsetB))) {
                 return false;
             }
         }

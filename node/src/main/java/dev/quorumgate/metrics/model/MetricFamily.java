@@ -9,9 +9,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One metric family of one group, in canonical form. Its metrics are the concatenated {@code metric} fields of an
- * {@code io.prometheus.client.MetricFamily}, each with tag and length. In each metric, the labels come first: they include the
- * grouping labels and are sorted by name, and each pair has both strings. The value fields follow as they were pushed. The
- * metrics are sorted by {@link PushedMetric#EXPOSITION_ORDER}, and no two have the same labels. Immutable.
+ * {@code io.prometheus.client.MetricFamily}, each with tag and length. In each metric, the labels come first: they
+ * include the grouping labels and are sorted by name, and each pair has both strings. The value fields follow as they
+ * were pushed. The metrics are sorted by {@link PushedMetric#EXPOSITION_ORDER}, and no two have the same labels.
+ * Immutable.
  *
  * <p>{@link MetricCursor} reads the metrics, and {@link Builder} creates them.
  */

@@ -8,8 +8,8 @@ import java.util.Optional;
 /** One metric as a client pushed it, before the grouping labels are added. Immutable. */
 public final class PushedMetric {
     /**
-     * Sorts the metrics of one family like the Pushgateway: by the number of labels, then by label values in the order of the
-     * label names. It also compares the label names, so that the order is total.
+     * Sorts the metrics of one family like the Pushgateway: by the number of labels, then by label values in the order
+     * of the label names. It also compares the label names, so that the order is total.
      */
     public static final Comparator<PushedMetric> EXPOSITION_ORDER = PushedMetric::compareLabels;
 

@@ -25,6 +25,10 @@ public record StreamIds(long sender, long id, long startNanos, long timeNanos) {
     public static StreamIds of(long resourceHash, boolean isNamed, DataPointKey pointKey) {
         long exactStart = pointKey.startNanos();
         long start = Math.max(1, isNamed ? exactStart >> SAME_START_BITS << SAME_START_BITS : exactStart);
-        return new StreamIds(Hash64.mix(resourceHash, start), Hash64.mix(pointKey.seriesHash(), exactStart), start, pointKey.timeNanos());
+        return new StreamIds(
+                Hash64.mix(resourceHash, start),
+                Hash64.mix(pointKey.seriesHash(), exactStart),
+                start,
+                pointKey.timeNanos());
     }
 }

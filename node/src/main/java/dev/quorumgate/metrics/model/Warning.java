@@ -69,7 +69,8 @@ public record Warning(Kind kind, String subject) {
             return List.of();
         }
         Map<Kind, Warning> firstByKind = new EnumMap<>(Kind.class);
-        Stream.concat(earlier.stream(), later.stream()).forEach(warning -> firstByKind.putIfAbsent(warning.kind, warning));
+        Stream.concat(earlier.stream(), later.stream())
+                .forEach(warning -> firstByKind.putIfAbsent(warning.kind, warning));
         return List.copyOf(firstByKind.values());
     }
 

@@ -103,7 +103,9 @@ public final class PushBody {
             if (hasUnknownEncoding) {
                 throw e.withDetail(ErrorHints.UNKNOWN_ENCODING);
             }
-            throw type.filter(PushBody::lacksProtobufParameters).isPresent() ? e.withDetail(ErrorHints.PROTOBUF_CONTENT_TYPE) : e;
+            throw type.filter(PushBody::lacksProtobufParameters).isPresent()
+                    ? e.withDetail(ErrorHints.PROTOBUF_CONTENT_TYPE)
+                    : e;
         }
     }
 

@@ -80,7 +80,8 @@ public record Aggregation(boolean isEnabled, Map<String, GaugeMode> gauges, Set<
 
     /** Returns the key of the group that stores the totals: the pushed key without its empty and dropped labels. */
     public GroupingKey keyOfTotals(GroupingKey pushed) {
-        List<Label> kept = pushed.labels().stream().filter(this::shouldKeepLabel).toList();
+        List<Label> kept =
+                pushed.labels().stream().filter(this::shouldKeepLabel).toList();
         return kept.size() == pushed.labels().size() ? pushed : GroupingKey.of(kept);
     }
 

@@ -37,7 +37,9 @@ final class CounterFastPath {
         byte[] totals = stored.metrics().clone();
         MetricCursor storedCursor = new MetricCursor(totals);
         for (MetricCursor pushedCursor = pushed.cursor(); pushedCursor.nextMetric(); ) {
-            if (!advanceToSeries(pushedCursor, storedCursor) || !isSimpleCounter(storedCursor) || !isSimpleCounter(pushedCursor)) {
+            if (!advanceToSeries(pushedCursor, storedCursor)
+                    || !isSimpleCounter(storedCursor)
+                    || !isSimpleCounter(pushedCursor)) {
                 return null;
             }
             double total = readCounterValue(storedCursor) + readCounterValue(pushedCursor);

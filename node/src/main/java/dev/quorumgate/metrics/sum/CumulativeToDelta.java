@@ -74,8 +74,8 @@ public final class CumulativeToDelta {
     }
 
     /**
-     * Returns a value without its exemplars and bucket bounds, which {@link #computeDelta} does not need from the earlier
-     * value.
+     * Returns a value without its exemplars and bucket bounds, which {@link #computeDelta} does not need from the
+     * earlier value.
      */
     public static Metric stripForStorage(Metric value) {
         Metric.Builder stripped = value.toBuilder();

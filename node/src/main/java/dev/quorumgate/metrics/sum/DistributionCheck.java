@@ -34,7 +34,8 @@ final class DistributionCheck {
         Histogram complete = fillMissingCount(pushed, lastBucket);
         double count = CheckedArithmetic.selectCount(complete.getSampleCountFloat(), complete.getSampleCount());
         if (hasInfiniteBound(lastBucket) ? count != cumulativeCount(lastBucket) : count < cumulativeCount(lastBucket)) {
-            throw new NotAddableException("_count is " + CheckedArithmetic.formatNumber(count) + ", but " + formatBucket(lastBucket));
+            throw new NotAddableException(
+                    "_count is " + CheckedArithmetic.formatNumber(count) + ", but " + formatBucket(lastBucket));
         }
         requireSum(pushed.hasSampleSum(), count, storedSum);
         return complete;

@@ -49,7 +49,8 @@ public final class Distributions {
         for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
             Metric value = CheckedArithmetic.decodeValue(series);
             converted.add(
-                    series, (isSummary ? toHistogram(value.getSummary()) : toSummary(value.getHistogram())).toByteArray());
+                    series,
+                    (isSummary ? toHistogram(value.getSummary()) : toSummary(value.getHistogram())).toByteArray());
             if (series.labels().stream().anyMatch(label -> label.name().equals(isSummary ? "le" : "quantile"))) {
                 throw new NotAddableException(
                                 "it is both a summary and a histogram, so it can have neither le nor quantile as a label")
@@ -57,7 +58,8 @@ public final class Distributions {
             }
         }
         FamilyMetadata metadata = family.metadata();
-        return converted.build(new FamilyMetadata(metadata.name(), convertedType(metadata.type()), metadata.help(), metadata.unit()));
+        return converted.build(
+                new FamilyMetadata(metadata.name(), convertedType(metadata.type()), metadata.help(), metadata.unit()));
     }
 
     private static Metric toHistogram(Summary summary) {

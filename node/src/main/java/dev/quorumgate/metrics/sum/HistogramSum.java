@@ -66,8 +66,8 @@ final class HistogramSum {
 
     private static void requireSameBuckets(Histogram stored, Histogram pushed) throws NotAddableException {
         if (!classicBounds(stored).equals(classicBounds(pushed))) {
-            throw new NotAddableException("it is pushed with the buckets " + formatBounds(classicBounds(pushed)) + " and stored with "
-                    + formatBounds(classicBounds(stored)) + START_AGAIN);
+            throw new NotAddableException("it is pushed with the buckets " + formatBounds(classicBounds(pushed))
+                    + " and stored with " + formatBounds(classicBounds(stored)) + START_AGAIN);
         }
         if (isNative(stored) != isNative(pushed)) {
             throw new NotAddableException("only the " + (isNative(stored) ? "stored" : "pushed")
@@ -110,7 +110,8 @@ final class HistogramSum {
         Bucket.Builder infiniteBucket = buckets.get(Double.POSITIVE_INFINITY);
         for (Histogram histogram : histograms) {
             if (infiniteBucket != null
-                    && histogram.getBucketList().stream().noneMatch(bucket -> normalizedBound(bucket) == Double.POSITIVE_INFINITY)) {
+                    && histogram.getBucketList().stream()
+                            .noneMatch(bucket -> normalizedBound(bucket) == Double.POSITIVE_INFINITY)) {
                 addToBucket(infiniteBucket, sampleCount(histogram));
             }
         }
@@ -119,7 +120,8 @@ final class HistogramSum {
 
     private void addToBucket(Bucket.Builder bucket, double addedCount) throws NotAddableException {
         double count = CheckedArithmetic.addCounts(
-                CheckedArithmetic.selectCount(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()), addedCount);
+                CheckedArithmetic.selectCount(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount()),
+                addedCount);
         if (isFractional) {
             bucket.setCumulativeCountFloat(count);
         } else {

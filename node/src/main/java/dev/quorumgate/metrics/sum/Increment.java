@@ -45,8 +45,8 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
     public static Increment of(MetricFamily family, Aggregation aggregation) {
         Optional<String> key = aggregation.findGaugeKey(family.name());
         // A pattern such as process_* is not meant for the counters among its metrics.
-        boolean isGauge = key.filter(
-                        gaugeKey -> !Aggregation.isPattern(gaugeKey) || !family.name().endsWith("_total"))
+        boolean isGauge = key.filter(gaugeKey ->
+                        !Aggregation.isPattern(gaugeKey) || !family.name().endsWith("_total"))
                 .isPresent();
         return new Increment(family, aggregation.gaugeModeOf(key), isGauge);
     }
@@ -59,7 +59,11 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
      * @param work called before each operation with its cost, in work units of about 0.1 µs; may throw to abort
      */
     public MetricFamily addTo(
-            MetricFamily stored, Origin origin, long timeNanos, Optional<BucketMergePolicy> mergePolicy, LongConsumer work)
+            MetricFamily stored,
+            Origin origin,
+            long timeNanos,
+            Optional<BucketMergePolicy> mergePolicy,
+            LongConsumer work)
             throws NotAddableException {
         work.accept(FAMILY_STEPS + stored.metricCount() + stored.byteCount() / COPIED_BYTES_PER_STEP);
         MetricType storedType = isCounter(stored) ? MetricType.COUNTER : stored.type();
@@ -75,7 +79,8 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
                 : null;
         return total != null
                 ? total
-                : mergeSeries(stored.withType(type), added, new SeriesSum(type, mode, origin, timeNanos, mergePolicy), work);
+                : mergeSeries(
+                        stored.withType(type), added, new SeriesSum(type, mode, origin, timeNanos, mergePolicy), work);
     }
 
     /** Returns whether stored series that are missing from this increment must be removed. */
@@ -107,7 +112,9 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
         boolean hasStored = storedCursor.nextMetric();
         boolean hasPushed = pushedCursor.nextMetric();
         while (hasPushed) {
-            while (hasStored && !storedCursor.hasSameLabels(pushedCursor) && storedCursor.compareLabels(pushedCursor) < 0) {
+            while (hasStored
+                    && !storedCursor.hasSameLabels(pushedCursor)
+                    && storedCursor.compareLabels(pushedCursor) < 0) {
                 totals.add(storedCursor);
                 hasStored = storedCursor.nextMetric();
             }

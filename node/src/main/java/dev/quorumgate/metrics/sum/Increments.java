@@ -48,8 +48,8 @@ public final class Increments {
     /**
      * Computes the increments for a push.
      *
-     * @param canCombine true if untyped {@code _bucket}, {@code _sum} and {@code _count} families may be combined into one
-     *     family, whose series have no {@code le} label
+     * @param canCombine true if untyped {@code _bucket}, {@code _sum} and {@code _count} families may be combined into
+     *     one family, whose series have no {@code le} label
      * @param storedTypes looks up the type under which any group stores a metric name
      * @param work the work meter callback, as in {@link Increment#addTo}
      */
@@ -102,10 +102,14 @@ public final class Increments {
             return;
         }
         if (owner != null) {
-            recordHint(name, "is kept, but OpenMetrics reserves this name, so all scrapes use the text format; rename it");
+            recordHint(
+                    name, "is kept, but OpenMetrics reserves this name, so all scrapes use the text format; rename it");
         }
         if (isListedInRule && GaugeMode.isIgnoredFor(family.type())) {
-            recordHint(name, "is a " + family.type().lowerCaseName() + ", so it is added up although 'gauges' of the rule names it");
+            recordHint(
+                    name,
+                    "is a " + family.type().lowerCaseName()
+                            + ", so it is added up although 'gauges' of the rule names it");
         }
         byName.put(name, Increment.of(family, aggregation));
     }
@@ -131,7 +135,8 @@ public final class Increments {
         return CreationTimes.isCreatedGaugeOf(owner, gauge);
     }
 
-    private void addUntypedDistribution(UntypedDistribution distribution, boolean canCombine, Function<String, Optional<MetricType>> storedTypes)
+    private void addUntypedDistribution(
+            UntypedDistribution distribution, boolean canCombine, Function<String, Optional<MetricType>> storedTypes)
             throws NotAddableException {
         List<Increment> components = distribution.families().stream()
                 .map(family -> Objects.requireNonNull(byName.get(family.name())))
@@ -147,8 +152,11 @@ public final class Increments {
                         name,
                         "has no type, so it keeps its last value; declare it as a counter to add it up, or as a gauge");
             }
-        } else if (!canCombine || byName.containsKey(distribution.name()) || distribution.collidesWithStored(storedTypes)) {
-            components.forEach(component -> byName.put(component.family().name(), new Increment(component.family(), GaugeMode.SUM, false)));
+        } else if (!canCombine
+                || byName.containsKey(distribution.name())
+                || distribution.collidesWithStored(storedTypes)) {
+            components.forEach(component ->
+                    byName.put(component.family().name(), new Increment(component.family(), GaugeMode.SUM, false)));
         } else {
             for (MetricFamily family : distribution.families()) {
                 work.accept(decodingCost(family));

@@ -50,7 +50,8 @@ public final class LegacySums {
     private static void checkSizeLimit(MetricFamily total, int limit) throws NotAddableException {
         if (total.byteCount() > limit) {
             throw new NotAddableException(
-                    NotAddableException.messagePrefix(total.name()) + "its " + total.metricCount() + " series would take "
+                    NotAddableException.messagePrefix(total.name()) + "its " + total.metricCount()
+                            + " series would take "
                             + total.byteCount() + " bytes, and the limit is " + limit
                             + " until all members are upgraded",
                     true);

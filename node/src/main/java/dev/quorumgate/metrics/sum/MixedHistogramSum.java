@@ -50,8 +50,9 @@ record MixedHistogramSum(BucketMergePolicy mergePolicy, long timeNanos, int nati
             return false;
         }
         StaleBuckets stale = StaleBuckets.readFrom(stored);
-        long resetAfterNanos = timeNanos - stale.lastAddedNanos() >= RESET_GAP_NANOS ? STALE_EXPOSED_NANOS : RESET_LATEST_NANOS;
-return stale.nativeStaleSince() != 0 && timeNanos - stale.nativeStaleSince() >= resetAfterNanos;
+        long resetAfterNanos =
+                timeNanos - stale.lastAddedNanos() >= RESET_GAP_NANOS ? STALE_EXPOSED_NANOS : RESET_LATEST_NANOS;
+        return stale.nativeStaleSince() != 0 && timeNanos - stale.nativeStaleSince() >= resetAfterNanos;
     }
 
     private static boolean needsNativeBuckets(Histogram stored, Histogram pushed) {
@@ -68,19 +69,21 @@ return stale.nativeStaleSince() != 0 && timeNanos - stale.nativeStaleSince() >= 
                 && !StaleBuckets.isPresentIn(stored)
                 && HistogramSum.isNative(stored) == HistogramSum.isNative(pushed)
                 && pushedBounds.equals(HistogramSum.classicBounds(stored))) {
-            return HistogramSum.limitNativeBuckets(HistogramSum.sumWithSameBuckets(List.of(stored, pushed)), nativeBucketsMax);
+            return HistogramSum.limitNativeBuckets(
+                    HistogramSum.sumWithSameBuckets(List.of(stored, pushed)), nativeBucketsMax);
         }
         if (HistogramSum.sampleCount(pushed) == 0) {
             return stored.toBuilder(); // an idle sender does not affect the buckets
         }
         mergePolicy.work().accept(rebucketingCost(stored) + rebucketingCost(pushed));
         StaleBuckets previousStale = StaleBuckets.readFrom(stored);
-        Histogram.Builder total =
-                HistogramSum.limitNativeBuckets(HistogramSum.sumWithSameBuckets(alignBuckets(restoreHiddenBuckets(stored, previousStale), pushed)), nativeBucketsMax);
-        SortedMap<Double, StaleBuckets.ClassicBucket> stale = hideStaleBuckets(total, Set.copyOf(pushedBounds), previousStale);
+        Histogram.Builder total = HistogramSum.limitNativeBuckets(
+                HistogramSum.sumWithSameBuckets(alignBuckets(restoreHiddenBuckets(stored, previousStale), pushed)),
+                nativeBucketsMax);
+        SortedMap<Double, StaleBuckets.ClassicBucket> stale =
+                hideStaleBuckets(total, Set.copyOf(pushedBounds), previousStale);
         long staleSince = previousStale.nativeStaleSince() == 0 ? timeNanos : previousStale.nativeStaleSince();
-new StaleBuckets(needsNative ? 0 : staleSince, timeNanos, stale)
-                .writeTo(total);
+        new StaleBuckets(needsNative ? 0 : staleSince, timeNanos, stale).writeTo(total);
         if (stale.values().stream().anyMatch(this::isExposed)
                 || (HistogramSum.isNative(stored) && !HistogramSum.isNative(pushed))) {
             mergePolicy.warnings().accept(Warning.Kind.OTHER_BUCKETS);
@@ -93,7 +96,9 @@ new StaleBuckets(needsNative ? 0 : staleSince, timeNanos, stale)
      * buckets.
      */
     private static long rebucketingCost(Histogram histogram) {
-        return 4L * Math.max(0, histogram.getPositiveDeltaCount() + histogram.getNegativeDeltaCount() - STALE_BUCKETS_MAX);
+        return 4L
+                * Math.max(
+                        0, histogram.getPositiveDeltaCount() + histogram.getNegativeDeltaCount() - STALE_BUCKETS_MAX);
     }
 
     private static Histogram restoreHiddenBuckets(Histogram stored, StaleBuckets stale) {
@@ -114,7 +119,8 @@ new StaleBuckets(needsNative ? 0 : staleSince, timeNanos, stale)
         List<Histogram> aligned = new ArrayList<>();
         for (Histogram histogram : List.of(stored, pushed)) {
             aligned.add(Rebucketing.addMissingBuckets(
-                    HistogramSum.isNative(template) ? Rebucketing.alignNativeBuckets(histogram, template) : histogram, bounds));
+                    HistogramSum.isNative(template) ? Rebucketing.alignNativeBuckets(histogram, template) : histogram,
+                    bounds));
         }
         return aligned;
     }
@@ -131,11 +137,12 @@ new StaleBuckets(needsNative ? 0 : staleSince, timeNanos, stale)
         for (Bucket bucket : buckets) {
             double bound = bucket.getUpperBound();
             StaleBuckets.ClassicBucket previous = previousStale.classic().get(bound);
-            StaleBuckets.ClassicBucket updated =
-                    new StaleBuckets.ClassicBucket(previous == null ? timeNanos : previous.staleSince(), HistogramSum.cumulativeCount(bucket));
+            StaleBuckets.ClassicBucket updated = new StaleBuckets.ClassicBucket(
+                    previous == null ? timeNanos : previous.staleSince(), HistogramSum.cumulativeCount(bucket));
             if (pushedBounds.contains(bound) || bound == Double.POSITIVE_INFINITY) {
                 total.addBucket(bucket);
-            } else if (timeNanos - updated.staleSince() < STALE_RETENTION_NANOS && stale.size() < Math.max(STALE_BUCKETS_MAX, pushedBounds.size())) {
+            } else if (timeNanos - updated.staleSince() < STALE_RETENTION_NANOS
+                    && stale.size() < Math.max(STALE_BUCKETS_MAX, pushedBounds.size())) {
                 stale.put(bound, updated);
                 if (isExposed(updated)) {
                     total.addBucket(bucket);

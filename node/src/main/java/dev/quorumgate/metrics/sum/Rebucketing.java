@@ -28,12 +28,14 @@ final class Rebucketing {
     static Histogram addMissingBuckets(Histogram histogram, SortedSet<Double> bounds) throws NotAddableException {
         Set<Double> existingBounds = new HashSet<>(HistogramSum.classicBounds(histogram));
         Histogram.Builder extended = histogram.toBuilder();
-        NavigableMap<Double, Double> observations =
-                existingBounds.isEmpty() && HistogramSum.isNative(histogram) ? nativeCountsByBound(histogram) : classicCountsByBound(histogram);
+        NavigableMap<Double, Double> observations = existingBounds.isEmpty() && HistogramSum.isNative(histogram)
+                ? nativeCountsByBound(histogram)
+                : classicCountsByBound(histogram);
         double cumulative = 0;
         for (double bound : bounds) {
             while (!observations.isEmpty() && observations.firstKey() <= bound) {
-                cumulative += Objects.requireNonNull(observations.pollFirstEntry()).getValue();
+                cumulative +=
+                        Objects.requireNonNull(observations.pollFirstEntry()).getValue();
             }
             if (!existingBounds.contains(bound)) {
                 extended.addBucket(newBucket(bound, cumulative));
@@ -61,7 +63,8 @@ final class Rebucketing {
         SortedMap<Integer, Double> positive = new TreeMap<>();
         double zeroCount = 0;
         double previous = 0;
-        for (Map.Entry<Double, Double> entry : (isNative ? nativeCountsByBound(histogram) : classicCountsByBound(histogram)).entrySet()) {
+        for (Map.Entry<Double, Double> entry :
+                (isNative ? nativeCountsByBound(histogram) : classicCountsByBound(histogram)).entrySet()) {
             // As in Prometheus, an observation above all finite bounds is placed at the highest bound.
             double value = Double.isFinite(entry.getKey()) ? entry.getKey() : previous;
             previous = value;
@@ -70,7 +73,10 @@ final class Rebucketing {
             } else {
                 double exactIndex = Math.scalb(StrictMath.log(Math.abs(value)) / LN_2, schema);
                 (value < 0 ? negative : positive)
-                        .merge((int) Math.ceil(exactIndex - Math.copySign(ROUNDING, value)), entry.getValue(), Double::sum);
+                        .merge(
+                                (int) Math.ceil(exactIndex - Math.copySign(ROUNDING, value)),
+                                entry.getValue(),
+                                Double::sum);
             }
         }
         Histogram.Builder result = histogram.toBuilder()
@@ -99,7 +105,8 @@ final class Rebucketing {
         NavigableMap<Double, Double> observations = new TreeMap<>();
         histogram
                 .getBucketList()
-                .forEach(bucket -> observations.put(HistogramSum.normalizedBound(bucket), HistogramSum.cumulativeCount(bucket)));
+                .forEach(bucket ->
+                        observations.put(HistogramSum.normalizedBound(bucket), HistogramSum.cumulativeCount(bucket)));
         observations.put(Double.POSITIVE_INFINITY, count);
         if (observations.size() == 1) {
             return new TreeMap<>(Map.of(count == 0 ? 0 : histogram.getSampleSum() / count, count));

@@ -41,8 +41,8 @@ public record RestoredTotalsMerger(MetricFamily changed, boolean hasStored, bool
      *
      * @param current the current family, restricted to the series that {@code saved} also has
      */
-    public static RestoredTotalsMerger merge(MetricFamily saved, MetricFamily current, GaugeMode mode, SaveContext context)
-            throws NotAddableException {
+    public static RestoredTotalsMerger merge(
+            MetricFamily saved, MetricFamily current, GaugeMode mode, SaveContext context) throws NotAddableException {
         boolean isPushedSince = context.isPushedSince;
         boolean isSummedGauge = mode.isSum() && !GaugeMode.isIgnoredFor(saved.type());
         SeriesSum sum = new SeriesSum(
@@ -72,8 +72,9 @@ public record RestoredTotalsMerger(MetricFamily changed, boolean hasStored, bool
             boolean isRecreated = context.isRecreated(savedValue, currentValue, isSummedGauge);
             // A total can grow without a later push time, for example through an import or while the log's time stands
             // still.
-            boolean isOutdated =
-                    !isPushedSince && createdNanos(currentValue) == createdNanos(savedValue) && cumulativeCount(currentValue) <= cumulativeCount(savedValue);
+            boolean isOutdated = !isPushedSince
+                    && createdNanos(currentValue) == createdNanos(savedValue)
+                    && cumulativeCount(currentValue) <= cumulativeCount(savedValue);
             Metric merged = isOutdated ? savedValue : currentValue;
             if (isRecreated || isMinOrMax) {
                 try {

@@ -69,8 +69,8 @@ record SeriesSum(
         }
         return type == MetricType.SUMMARY
                 ? Metric.newBuilder()
-                        .setSummary(
-                                addSummary(Optional.empty(), pushed.getSummary()).clearCreatedTimestamp())
+                        .setSummary(addSummary(Optional.empty(), pushed.getSummary())
+                                .clearCreatedTimestamp())
                         .build()
                 : Metric.newBuilder()
                         .setHistogram(addBuckets(Optional.empty(), pushed.getHistogram()))
@@ -97,7 +97,8 @@ record SeriesSum(
         }
         Counter.Builder total = stored.map(Counter::toBuilder)
                 .orElseGet(() -> Counter.newBuilder()
-                        .setCreatedTimestamp(chooseCreationTime(pushed.hasCreatedTimestamp(), pushed.getCreatedTimestamp())));
+                        .setCreatedTimestamp(
+                                chooseCreationTime(pushed.hasCreatedTimestamp(), pushed.getCreatedTimestamp())));
         if (pushed.hasExemplar()) {
             total.setExemplar(pushed.getExemplar());
         }
@@ -108,7 +109,8 @@ record SeriesSum(
     private Summary.Builder addSummary(Optional<Summary> stored, Summary pushed) throws NotAddableException {
         Summary.Builder total = stored.map(Summary::toBuilder)
                 .orElseGet(() -> Summary.newBuilder()
-                        .setCreatedTimestamp(chooseCreationTime(pushed.hasCreatedTimestamp(), pushed.getCreatedTimestamp())));
+                        .setCreatedTimestamp(
+                                chooseCreationTime(pushed.hasCreatedTimestamp(), pushed.getCreatedTimestamp())));
         if (shouldValidate()) {
             DistributionCheck.validateSummary(pushed, total.getSampleSum());
         }
@@ -119,7 +121,8 @@ record SeriesSum(
     }
 
     private Histogram.Builder addHistogram(Optional<Histogram> previous, Histogram pushed) throws NotAddableException {
-        Optional<Histogram> stored = previous.filter(old -> mergePolicy.isEmpty() || !newMixedHistogramSum().shouldResetTotal(old, pushed));
+        Optional<Histogram> stored = previous.filter(
+                old -> mergePolicy.isEmpty() || !newMixedHistogramSum().shouldResetTotal(old, pushed));
         Histogram.Builder total = addBuckets(stored, pushed);
         if (stored.isEmpty()) {
             total.setCreatedTimestamp(chooseCreationTime(pushed.hasCreatedTimestamp(), pushed.getCreatedTimestamp()));

@@ -12,8 +12,8 @@ import java.util.TreeMap;
  * The buckets of a histogram total that its latest push lacked. They are stored in a protobuf field of the histogram
  * that Prometheus ignores, so they always move with their series. Times are Unix nanoseconds.
  *
- * @param nativeStaleSince the time since which no push has needed the current native bucket layout, or 0 if the latest push
- *     needed it
+ * @param nativeStaleSince the time since which no push has needed the current native bucket layout, or 0 if the latest
+ *     push needed it
  * @param lastAddedNanos the time of the latest addition to the total
  * @param classic the stale classic buckets, keyed by upper bound
  */
@@ -50,8 +50,8 @@ record StaleBuckets(long nativeStaleSince, long lastAddedNanos, SortedMap<Double
         ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + BUCKET_BYTES * classic.size())
                 .putLong(nativeStaleSince)
                 .putLong(lastAddedNanos);
-        classic.forEach(
-                (bound, bucket) -> bytes.putDouble(bound).putLong(bucket.staleSince).putDouble(bucket.count));
+        classic.forEach((bound, bucket) ->
+                bytes.putDouble(bound).putLong(bucket.staleSince).putDouble(bucket.count));
         total.setUnknownFields(UnknownFieldSet.newBuilder()
                 .addField(
                         FIELD,

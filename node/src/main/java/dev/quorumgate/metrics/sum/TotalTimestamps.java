@@ -29,7 +29,10 @@ public final class TotalTimestamps {
             stale.classic()
                     .replaceAll((bound, bucket) ->
                             new StaleBuckets.ClassicBucket(mapper.applyAsLong(bucket.staleSince()), bucket.count()));
-            new StaleBuckets(mapper.applyAsLong(stale.nativeStaleSince()), mapper.applyAsLong(stale.lastAddedNanos()), stale.classic())
+            new StaleBuckets(
+                            mapper.applyAsLong(stale.nativeStaleSince()),
+                            mapper.applyAsLong(stale.lastAddedNanos()),
+                            stale.classic())
                     .writeTo(updated.getHistogramBuilder());
         }
         return updated;

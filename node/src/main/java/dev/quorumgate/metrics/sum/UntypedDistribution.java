@@ -102,19 +102,21 @@ final class UntypedDistribution {
                         .filter(label -> !label.name().equals(BOUND))
                         .toList();
                 Histogram.Builder values = series.computeIfAbsent(
-                        new PushedMetric(seriesLabels, new byte[0], Optional.empty(), true), any -> Histogram.newBuilder());
+                        new PushedMetric(seriesLabels, new byte[0], Optional.empty(), true),
+                        any -> Histogram.newBuilder());
                 try {
                     addSample(values, component.getKey(), labels, CheckedArithmetic.decodeNumber(metric));
                 } catch (NotAddableException e) {
                     throw new NotAddableException(
-                            NotAddableException.messagePrefix(component.getValue().name() + Label.format(labels)) + e.getMessage()
+                            NotAddableException.messagePrefix(
+                                            component.getValue().name() + Label.format(labels)) + e.getMessage()
                                     + "; declare it as a gauge if it is no part of a " + type().lowerCaseName());
                 }
             }
         }
         MetricFamily.Builder combined = new MetricFamily.Builder();
-        series.forEach(
-                (metric, values) -> combined.add(metric.labels(), toMetric(values).toByteArray()));
+        series.forEach((metric, values) ->
+                combined.add(metric.labels(), toMetric(values).toByteArray()));
         return combined.build(FamilyMetadata.of(name, type()));
     }
 

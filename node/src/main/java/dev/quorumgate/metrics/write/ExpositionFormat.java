@@ -55,8 +55,8 @@ public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean has
             clauses.add(AcceptClause.parse(text));
         }
         // The sort is stable, so clauses of equal quality keep their order.
-        clauses.sort(
-                Comparator.comparingDouble((AcceptClause clause) -> clause.quality).reversed());
+        clauses.sort(Comparator.comparingDouble((AcceptClause clause) -> clause.quality)
+                .reversed());
         // Prometheus 2, which sends no escaping parameter, gets the text format. It would store le="1.0" from
         // OpenMetrics, but le="1" from the Pushgateway's text. Prometheus 3 stores le="1.0" for both.
         boolean acceptsText = clauses.stream().anyMatch(AcceptClause::acceptsText);
@@ -99,7 +99,9 @@ public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean has
                 }
             }
             return new AcceptClause(
-                    parts[0].strip().toLowerCase(Locale.ROOT), parameters, parseQuality(parameters.getOrDefault("q", "1")));
+                    parts[0].strip().toLowerCase(Locale.ROOT),
+                    parameters,
+                    parseQuality(parameters.getOrDefault("q", "1")));
         }
 
         Optional<Encoding> encoding() {

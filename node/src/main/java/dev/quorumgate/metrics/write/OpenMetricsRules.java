@@ -32,7 +32,8 @@ public final class OpenMetricsRules {
 
     /** Returns whether OpenMetrics restricts the values of a family with this name and type. */
     public static boolean restrictsValues(String name, MetricType type) {
-        return !type.isScalar() || !TextDialect.openMetricsFamilyName(name, type).equals(name);
+        return !type.isScalar()
+                || !TextDialect.openMetricsFamilyName(name, type).equals(name);
     }
 
     /**
@@ -55,7 +56,8 @@ public final class OpenMetricsRules {
      * Returns whether a counter must be exposed as {@code unknown}, because its name lacks the {@code _total} suffix.
      */
     public static boolean losesCounterType(String name, MetricType type) {
-        return type == MetricType.COUNTER && TextDialect.openMetricsFamilyName(name, type).equals(name);
+        return type == MetricType.COUNTER
+                && TextDialect.openMetricsFamilyName(name, type).equals(name);
     }
 
     /** Returns whether a family with this name and type can expose exemplars. */
@@ -176,6 +178,8 @@ public final class OpenMetricsRules {
             previousCount = cumulative;
         }
         boolean matchesCount = bound == Double.POSITIVE_INFINITY ? previousCount == count : previousCount <= count;
-        return matchesCount && Counts.isInteger(count) && histogram.scalarFields().getSampleSum() >= 0;
+        return matchesCount
+                && Counts.isInteger(count)
+                && histogram.scalarFields().getSampleSum() >= 0;
     }
 }

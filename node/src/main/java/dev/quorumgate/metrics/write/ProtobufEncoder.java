@@ -43,8 +43,8 @@ public final class ProtobufEncoder {
     }
 
     /**
-     * Writes a family's metrics as the given type. Equivalent to writing the result of {@link MetricFamily#withType}, but
-     * without copying the family.
+     * Writes a family's metrics as the given type. Equivalent to writing the result of {@link MetricFamily#withType},
+     * but without copying the family.
      */
     public static void appendMetrics(ByteBuilder out, MetricFamily family, MetricType type) {
         if (family.type() == type) {

@@ -109,7 +109,8 @@ public final class ProtobufTextEncoder {
                 appendFields(field.getMessageType(), bytes, to - size, size, depth + 1);
                 appendLine("}", depth);
             } else {
-                appendMessage(DynamicMessage.parseFrom(type, CodedInputStream.newInstance(bytes, from, to - from)), depth);
+                appendMessage(
+                        DynamicMessage.parseFrom(type, CodedInputStream.newInstance(bytes, from, to - from)), depth);
             }
         }
     }

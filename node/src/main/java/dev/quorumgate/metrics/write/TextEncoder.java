@@ -62,7 +62,10 @@ public final class TextEncoder {
             out.append('\n');
         }
         appendSampleLine(SUM, labels, summary.scalarFields().getSampleSum());
-        appendSampleLine(COUNT, labels, StoredMetric.unsignedToDouble(summary.scalarFields().getSampleCount()));
+        appendSampleLine(
+                COUNT,
+                labels,
+                StoredMetric.unsignedToDouble(summary.scalarFields().getSampleCount()));
     }
 
     private void appendHistogram(MetricCursor metric) {

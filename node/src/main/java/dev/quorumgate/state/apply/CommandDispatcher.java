@@ -30,7 +30,9 @@ record CommandDispatcher(EntryContext entry, Caller caller) implements Command.V
                 .with(entry.groups().matcher());
         Caller client = new Caller(caller.sequence(), permissions, request.userNames(), request.idempotencyKey());
         Optional<String> denial = request.command().accept(new AccessCheck(permissions, entry.workMeter()));
-        return denial.isPresent() ? Outcome.Rejected.permissionDenied(denial.get()) : execute(entry, client, request.command());
+        return denial.isPresent()
+                ? Outcome.Rejected.permissionDenied(denial.get())
+                : execute(entry, client, request.command());
     }
 
     @Override

@@ -46,7 +46,8 @@ public final class CommandExecutor {
         }
         EntryContext entry = new EntryContext(KeyRepair.repairIfNeeded(view, batch), batch);
         List<Outcome> outcomes = new CommandExecutor(entry).applyBatch(batch);
-        return new StateTransition(entry.buildView(), outcomes, entry.workMeter().unitsUsed());
+        return new StateTransition(
+                entry.buildView(), outcomes, entry.workMeter().unitsUsed());
     }
 
     /** Returns the effect that a command would have on a view, at the time of the view's last entry. */
@@ -74,8 +75,10 @@ public final class CommandExecutor {
         List<Outcome> outcomes = new ArrayList<>(batch.commands().size());
         for (Batch.Origin origin : batch.origins()) {
             List<Command> commands = batch.commands().subList(outcomes.size(), outcomes.size() + origin.commandCount());
-            outcomes.addAll(
-                    entry.history().appliedBatches().outcomesOf(origin).orElseGet(() -> applyAndRecordOutcomes(origin, commands)));
+            outcomes.addAll(entry.history()
+                    .appliedBatches()
+                    .outcomesOf(origin)
+                    .orElseGet(() -> applyAndRecordOutcomes(origin, commands)));
         }
         return outcomes;
     }
@@ -125,7 +128,8 @@ public final class CommandExecutor {
 
     /** Returns whether a command's changes are kept. This includes a rejected push, because it records its failure. */
     private static boolean shouldKeepChanges(Command unwrapped, Outcome outcome) {
-        boolean isSeriesCommand = unwrapped instanceof Command.ChangeSeries || unwrapped instanceof Command.RestoreSeries;
+        boolean isSeriesCommand =
+                unwrapped instanceof Command.ChangeSeries || unwrapped instanceof Command.RestoreSeries;
         return !(outcome instanceof Outcome.Deferred)
                 && !Outcome.Rejected.isPermissionDenied(outcome)
                 && !(isSeriesCommand && outcome instanceof Outcome.Rejected);

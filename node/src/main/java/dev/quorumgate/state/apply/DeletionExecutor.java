@@ -76,8 +76,8 @@ final class DeletionExecutor {
     }
 
     Outcome deleteByKeys(Command.DeleteGroups command) {
-        boolean isContinued =
-                entry.format().supportsMultiEntryDeletion() && command.deletionId().isPresent();
+        boolean isContinued = entry.format().supportsMultiEntryDeletion()
+                && command.deletionId().isPresent();
         result = new Backlog.Result(isContinued ? command.deletionId().getAsLong() : caller.sequence(), 0, 0);
         int done = 0;
         for (; done < command.keys().size() && !work.hasUsedUnits(workLimit(isContinued)); done++) {
@@ -109,12 +109,14 @@ final class DeletionExecutor {
     }
 
     Outcome deleteMatching(Command.DeleteMatching command) {
-        if (!entry.format().supportsMultiEntryDeletion() || command.seenSequence().isEmpty()) {
+        if (!entry.format().supportsMultiEntryDeletion()
+                || command.seenSequence().isEmpty()) {
             return deleteMatchingInOneEntry(command);
         }
         long seenSequence = command.seenSequence().getAsLong();
-        OptionalLong matchCount =
-                command.expectedCount().isPresent() ? countMatching(command.selector(), seenSequence) : OptionalLong.empty();
+        OptionalLong matchCount = command.expectedCount().isPresent()
+                ? countMatching(command.selector(), seenSequence)
+                : OptionalLong.empty();
         return matchCount.isPresent() && !matchCount.equals(command.expectedCount())
                 ? new Outcome.UnexpectedCount(matchCount.getAsLong())
                 : startDeletion(command.selector(), caller.permissions(), seenSequence);
@@ -154,7 +156,8 @@ final class DeletionExecutor {
     }
 
     private Outcome deleteInOneEntry(List<Group> groups) {
-        if (!entry.format().supportsMultiEntryDeletion() && groups.size() == delta.byKey().size()) {
+        if (!entry.format().supportsMultiEntryDeletion()
+                && groups.size() == delta.byKey().size()) {
             groups.forEach(this::moveToTrash);
             delta.clear();
         } else {
@@ -170,7 +173,9 @@ final class DeletionExecutor {
         }
         Backlog.Deletion deletion = new Backlog.Deletion(
                 selector, permissions.selectors(Permission.DELETE), seenSequence, GroupScan.FIRST_KEY, result);
-        return advanceDeletion(deletion, workLimit(false)).map(this::saveToBacklog).orElseGet(() -> result.toOutcome());
+        return advanceDeletion(deletion, workLimit(false))
+                .map(this::saveToBacklog)
+                .orElseGet(() -> result.toOutcome());
     }
 
     Outcome resume(Backlog.Deletion deletion) {
@@ -199,7 +204,8 @@ final class DeletionExecutor {
                 .run(
                         deletion.selector(),
                         deletion.nextKey(),
-                        group -> group.createdSequence() <= deletion.seenSequence() && group.pushSequence() <= deletion.id(),
+                        group -> group.createdSequence() <= deletion.seenSequence()
+                                && group.pushSequence() <= deletion.id(),
                         group -> {
                             if (permissions.isAllowed(Permission.DELETE, group.key())) {
                                 trashAndRemove(group);

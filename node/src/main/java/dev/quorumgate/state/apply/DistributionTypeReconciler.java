@@ -39,11 +39,15 @@ final class DistributionTypeReconciler {
     }
 
     private @Nullable FamilyIndexEntry findTypeConflict(MetricFamily pushed) {
-        if (!delta.format().reconcilesDistributionTypes() || !pushed.type().hasSumAndCount() || pushed.metricCount() == 0) {
+        if (!delta.format().reconcilesDistributionTypes()
+                || !pushed.type().hasSumAndCount()
+                || pushed.metricCount() == 0) {
             return null;
         }
         FamilyIndexEntry indexEntry = delta.nameIndex().byName().get(pushed.name());
-        return indexEntry != null && indexEntry.type() == Distributions.convertedType(pushed.type()) ? indexEntry : null;
+        return indexEntry != null && indexEntry.type() == Distributions.convertedType(pushed.type())
+                ? indexEntry
+                : null;
     }
 
     List<Warning> warnings() {
@@ -87,7 +91,8 @@ final class DistributionTypeReconciler {
         return holders;
     }
 
-    private MetricFamily reconcileFamily(MetricFamily pushed, FamilyIndexEntry indexEntry, GroupingKey key) throws NotAddableException {
+    private MetricFamily reconcileFamily(MetricFamily pushed, FamilyIndexEntry indexEntry, GroupingKey key)
+            throws NotAddableException {
         List<Group> holders = findGroupsWithFamily(indexEntry, key);
         boolean exportsHaveBuckets = false;
         boolean canConvert = true;
@@ -106,7 +111,8 @@ final class DistributionTypeReconciler {
         // A conflict with another push is rejected, as in the Pushgateway.
         if (canConvert) {
             for (Group holder : holders) {
-                convertStoredFamily(holder, Objects.requireNonNull(holder.families().get(pushed.name())));
+                convertStoredFamily(
+                        holder, Objects.requireNonNull(holder.families().get(pushed.name())));
             }
         }
         return pushed;
@@ -126,8 +132,11 @@ final class DistributionTypeReconciler {
         }
         boolean isFound = isBucketlessHistogram(delta.family(pushedKey, indexEntry.name()));
         for (int i = 0; i < holders.size() && !isFound; i++) {
-            GroupFamily stored = Objects.requireNonNull(holders.get(i).families().get(indexEntry.name()));
-            isFound = stored.createdSequence() > indexEntry.groupsByType().get(0).since() && isBucketlessHistogram(stored);
+            GroupFamily stored =
+                    Objects.requireNonNull(holders.get(i).families().get(indexEntry.name()));
+            isFound =
+                    stored.createdSequence() > indexEntry.groupsByType().get(0).since()
+                            && isBucketlessHistogram(stored);
         }
         return isFound;
     }

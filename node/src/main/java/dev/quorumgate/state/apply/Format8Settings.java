@@ -25,13 +25,18 @@ record Format8Settings(EntryContext entry, Caller caller, Command.Ping ping, Gro
     private boolean canPushToWholeJob() {
         List<GroupingKey> keys = new ArrayList<>();
         if (!caller.permissions().isAllowedForAll(Permission.PUSH)) {
-            entry.history().runCounters().forJob(key.job()).jobWideSettings().ifPresent(description -> keys.add(description.key()));
+            entry.history()
+                    .runCounters()
+                    .forJob(key.job())
+                    .jobWideSettings()
+                    .ifPresent(description -> keys.add(description.key()));
             entry.groups()
                     .byKey()
                     .visitFrom(
                             GroupingKey.ofJob(key.job()),
-                            (groupKey, group) ->
-                                    groupKey.job().equals(key.job()) && keys.add(groupKey) && keys.size() < GROUPS_CHECKED_MAX);
+                            (groupKey, group) -> groupKey.job().equals(key.job())
+                                    && keys.add(groupKey)
+                                    && keys.size() < GROUPS_CHECKED_MAX);
         }
         return keys.stream().allMatch(groupKey -> caller.permissions().isAllowed(Permission.PUSH, groupKey));
     }

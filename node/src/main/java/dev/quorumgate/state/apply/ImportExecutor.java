@@ -82,7 +82,10 @@ final class ImportExecutor {
         }
         boolean isDeleted =
                 entry.history().deletedAtNanos(push.key()) > times.pushedAtNanos() && !times.undoesDeletion();
-        if (entry.totals().resolveTotalsKey(push.key()).filter(this::overlapsLocalTotals).isPresent()) {
+        if (entry.totals()
+                .resolveTotalsKey(push.key())
+                .filter(this::overlapsLocalTotals)
+                .isPresent()) {
             return Optional.of(isDeleted ? new Hint.DeletedSince() : effectOnTotals());
         }
         if (isPushedSince) {
@@ -92,9 +95,9 @@ final class ImportExecutor {
             return Optional.of(new Hint.DeletedSince());
         }
         if (!hasDroppedLabel()) {
-return Optional.empty();
-}
-return Optional.of(times.addsToTotals() && earlierImport == 0 ? Hint.OwnTotals.ADDED_TO : Hint.OwnTotals.APART);
+            return Optional.empty();
+        }
+        return Optional.of(times.addsToTotals() && earlierImport == 0 ? Hint.OwnTotals.ADDED_TO : Hint.OwnTotals.APART);
     }
 
     private boolean hasDroppedLabel() {
@@ -154,6 +157,9 @@ return Optional.of(times.addsToTotals() && earlierImport == 0 ? Hint.OwnTotals.A
         }
         entry.workMeter().spendExempt(pushed.size(), group.families().workToUnpack());
         pushed.forEach(family -> entry.workMeter().spendExempt(0, family.byteCount()));
-        return group.families().toList().stream().map(GroupFamily::family).toList().equals(pushed);
+        return group.families().toList().stream()
+                .map(GroupFamily::family)
+                .toList()
+                .equals(pushed);
     }
 }

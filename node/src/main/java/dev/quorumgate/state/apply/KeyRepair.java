@@ -49,7 +49,9 @@ final class KeyRepair {
      * {@code view}.
      */
     static StateView repairIfNeeded(StateView view, Batch batch) {
-        return EntryFormat.of(view, batch).needsKeyRepair(view) ? new KeyRepair(new EntryContext(view, batch)).run() : view;
+        return EntryFormat.of(view, batch).needsKeyRepair(view)
+                ? new KeyRepair(new EntryContext(view, batch)).run()
+                : view;
     }
 
     private StateView run() {
@@ -89,15 +91,16 @@ final class KeyRepair {
      */
     private void mergeDuplicates(GroupingKey key, String name) {
         GroupFamily stored = delta.family(key, name);
-        List<GroupingKey> otherKeys = stored == null ? List.of() : delta.nameIndex().findDuplicates(key, stored);
+        List<GroupingKey> otherKeys =
+                stored == null ? List.of() : delta.nameIndex().findDuplicates(key, stored);
         if (stored == null || otherKeys.isEmpty()) {
             return;
         }
         Group source = Objects.requireNonNull(delta.group(key));
         SeriesTree remaining = totals.toSeriesTree(stored);
         for (GroupingKey otherKey : otherKeys) {
-            SeriesTree duplicates =
-                    remaining.intersect(Objects.requireNonNull(delta.family(otherKey, name)).family(), totals::spendWork);
+            SeriesTree duplicates = remaining.intersect(
+                    Objects.requireNonNull(delta.family(otherKey, name)).family(), totals::spendWork);
             if (duplicates.size() > 0) {
                 remaining = remaining.without(duplicates, totals::spendWork);
                 delta.aggregationOfTotals(otherKey)

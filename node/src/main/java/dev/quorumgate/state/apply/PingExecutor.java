@@ -73,12 +73,14 @@ final class PingExecutor {
         RunHistory runs = switch (ping.signal()) {
             case START -> {
                 gaugeValues.put(RunFamilies.START, TimeFamilies.toSeconds(entry.timeNanos()));
-                yield previous.runs().with(pings.releaseRunId(start.id()).withStart(start).appendLog(ping.output()));
+                yield previous.runs()
+                        .with(pings.releaseRunId(start.id()).withStart(start).appendLog(ping.output()));
             }
             case LOG -> previous.runs().with(pings.appendLog(ping.output()));
             case EXIT, FAIL -> recordRunEnd(previous.runs(), end.withHost(host));
         };
-        Refusal refusal = new PushCheck(delta, ping.checked(), ping.limits()).applyOrRollBack(key, () -> writeRunGauges(previous, runs));
+        Refusal refusal = new PushCheck(delta, ping.checked(), ping.limits())
+                .applyOrRollBack(key, () -> writeRunGauges(previous, runs));
         Group stored = delta.group(key);
         if (stored == null) {
             entry.runRecorder()
@@ -107,8 +109,8 @@ final class PingExecutor {
                         .store(settings)
                         .or(() -> parseError);
             } else if (canPushToWholeCheck(settings)) {
-                updated = updated.with(
-                        Optional.of(PingSettings.applyPing(runs.pingSettings(), settings, ping.source(), entry.timeNanos())));
+                updated = updated.with(Optional.of(
+                        PingSettings.applyPing(runs.pingSettings(), settings, ping.source(), entry.timeNanos())));
             } else {
                 error = Optional.of("run_labels would join groups to which this user may not push");
             }
@@ -122,7 +124,8 @@ final class PingExecutor {
         return refusal != null
                 ? refusal.toOutcome(0)
                 : new Outcome.Accepted(
-                        0, warnings.stream().findFirst().map(warning -> new Hint.MetricNotice(warning.formatMessage())));
+                        0,
+                        warnings.stream().findFirst().map(warning -> new Hint.MetricNotice(warning.formatMessage())));
     }
 
     /**
@@ -142,7 +145,8 @@ final class PingExecutor {
         PingHistory pings = runs.pings().withEnd(end, ping.output());
         pings.lastFinishedRun()
                 .flatMap(Run::duration)
-                .ifPresent(duration -> gaugeValues.put(RunFamilies.DURATION, TimeFamilies.toSeconds(duration.toNanos())));
+                .ifPresent(
+                        duration -> gaugeValues.put(RunFamilies.DURATION, TimeFamilies.toSeconds(duration.toNanos())));
         gaugeValues.put(RunFamilies.END, TimeFamilies.toSeconds(entry.timeNanos()));
         gaugeValues.put(RunFamilies.EXIT_CODE, end.value());
         if (!end.isFailure()) {
@@ -153,8 +157,8 @@ final class PingExecutor {
 
     private void writeRunGauges(Group previous, RunHistory runs) {
         List<GroupFamily> written = new ArrayList<>();
-        gaugeValues.forEach((family, value) -> written.add(
-                new GroupFamily(family.createGauge(key, value), caller.sequence(), entry.timeNanos(), delta.renewalNanos())));
+        gaugeValues.forEach((family, value) -> written.add(new GroupFamily(
+                family.createGauge(key, value), caller.sequence(), entry.timeNanos(), delta.renewalNanos())));
         String duration = RunFamilies.DURATION.metricName();
         boolean losesDuration = ping.signal().isRunEnd()
                 && !gaugeValues.containsKey(RunFamilies.DURATION)
@@ -168,7 +172,10 @@ final class PingExecutor {
                 .recordPush(caller.sequence(), pushTimeNanos)
                 .renewedNanos(delta.rules().renewalTimeNanos())
                 .runs(runs)
-                .runIntervals(ping.signal().isRunEnd() ? previous.runIntervals().withRun(entry.timeNanos()) : previous.runIntervals())
+                .runIntervals(
+                        ping.signal().isRunEnd()
+                                ? previous.runIntervals().withRun(entry.timeNanos())
+                                : previous.runIntervals())
                 .build();
         delta.write(updated, written, losesDuration ? List.of(duration) : List.of(), caller.sequence());
     }

@@ -65,7 +65,8 @@ final class PushExecutor {
         Optional<UUID> id = caller.idempotencyKey().map(key -> IdempotencyKeys.deriveRequestId(key, pushes));
         // Once its aggregation rule is removed, a push replaces the group even if its key was used before.
         Optional<IdempotencyKeys.AcceptedRequest> earlierUse = id.flatMap(entry.history()::findIdempotencyKey)
-                .filter(use -> !entry.format().dedupesOnlyAggregatedPushes() || pushes.stream().anyMatch(this::isAggregated));
+                .filter(use -> !entry.format().dedupesOnlyAggregatedPushes()
+                        || pushes.stream().anyMatch(this::isAggregated));
         if (earlierUse.isPresent()) {
             return earlierUse.get().fingerprint() == IdempotencyKeys.fingerprint(pushes) ? REPEATED : KEY_REUSED;
         }
@@ -106,7 +107,8 @@ final class PushExecutor {
         boolean isImport = push.imported().isPresent() && entry.format().tracksImports();
         if (!isImport
                 && (refusal.cause() == Outcome.Cause.INCONSISTENT || refusal.cause() == Outcome.Cause.NOT_ADDABLE)) {
-            recordFailure(new Command.RecordFailure(push.key(), refusal.reason(), push.limits(), push.source()), sequence);
+            recordFailure(
+                    new Command.RecordFailure(push.key(), refusal.reason(), push.limits(), push.source()), sequence);
         }
         return refusal.toOutcome(position);
     }

@@ -77,10 +77,11 @@ final class PushWriter {
                 entry.workMeter().beginNextAtomicGroup();
             }
             DistributionTypeReconciler reconciler = new DistributionTypeReconciler(entry, sequence);
-            Refusal refusal = write(push.imported().isEmpty() ? reconciler.reconcile(push) : push, aggregation, sequence);
+            Refusal refusal =
+                    write(push.imported().isEmpty() ? reconciler.reconcile(push) : push, aggregation, sequence);
             if (refusal == null && !reconciler.warnings().isEmpty()) {
-                hint = hint.or(() ->
-                        Optional.of(new Hint.MetricNotice(reconciler.warnings().get(0).formatMessage())));
+                hint = hint.or(() -> Optional.of(
+                        new Hint.MetricNotice(reconciler.warnings().get(0).formatMessage())));
                 entry.runRecorder().recordWarnings(changedKeyAt(changedKeys.size() - 1), reconciler.warnings());
             }
             return refusal;
@@ -116,7 +117,8 @@ final class PushWriter {
         GroupingKey totalsKey = totals.resolveTotalsKey(push.key(), aggregation);
         Increments increments = totals.toIncrements(totalsKey, push.families(), aggregation);
         GroupingKey key = totals.adjustKeyToSeries(
-                totalsKey, increments.sortedByName().stream().map(Increment::family).toList());
+                totalsKey,
+                increments.sortedByName().stream().map(Increment::family).toList());
         Increment.Origin origin = push.imported().isPresent() ? Increment.Origin.TOTALS : Increment.Origin.PUSH;
         List<GroupFamily> written = new ArrayList<>();
         List<Warning> warnings = new ArrayList<>();
@@ -152,7 +154,8 @@ final class PushWriter {
      * Creates the transaction that stores new totals. It always has POST semantics, because client libraries default to
      * PUT, which must not remove other senders' metrics.
      */
-    private PushTransaction newTotalsTransaction(Command.Push push, GroupingKey key, List<MetricFamily> families, long sequence) {
+    private PushTransaction newTotalsTransaction(
+            Command.Push push, GroupingKey key, List<MetricFamily> families, long sequence) {
         changedKeys.add(key);
         Command.Push post = new Command.Push(
                 key,

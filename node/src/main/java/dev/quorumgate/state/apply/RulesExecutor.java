@@ -37,7 +37,9 @@ final class RulesExecutor {
             return new Outcome.RulesOutdated();
         }
         Rules newRules = change.rules();
-        return newRules.equals(delta.rules().document()) ? Outcome.ACCEPTED : advanceRuleChange(newRuleChange(newRules, sequence));
+        return newRules.equals(delta.rules().document())
+                ? Outcome.ACCEPTED
+                : advanceRuleChange(newRuleChange(newRules, sequence));
     }
 
     Outcome resume(Backlog.RuleChange change) {
@@ -55,7 +57,8 @@ final class RulesExecutor {
             return Outcome.Unfinished.pausedInBacklog(change.id());
         }
         delta.setRules(delta.rules()
-                .withDocument(change.document(), entry.timeNanos(), entry.format().expectsJobsByInterval())
+                .withDocument(
+                        change.document(), entry.timeNanos(), entry.format().expectsJobsByInterval())
                 .with(counted.usage()));
         return Outcome.ACCEPTED;
     }
@@ -73,8 +76,9 @@ final class RulesExecutor {
         List<ActiveRules.Usage> usage = new ArrayList<>(change.usage());
         GroupingKey nextKey = change.nextKey();
         for (int i = change.ruleIndex(); i < rules.size(); i++) {
-            Optional<GroupingKey> resumeKey =
-                    rules.get(i).hasLimits() ? countRuleUsage(delta, rules.get(i).selector(), nextKey, usage, i) : Optional.empty();
+            Optional<GroupingKey> resumeKey = rules.get(i).hasLimits()
+                    ? countRuleUsage(delta, rules.get(i).selector(), nextKey, usage, i)
+                    : Optional.empty();
             if (resumeKey.isPresent()) {
                 return new Backlog.RuleChange(change.id(), change.document(), usage, i, resumeKey.get());
             }
@@ -90,7 +94,8 @@ final class RulesExecutor {
                         selector,
                         from,
                         group -> !group.isExpired(),
-                        group ->
-                                usage.set(ruleIndex, usage.get(ruleIndex).plus(new ActiveRules.Usage(1, delta.countSeries(group)))));
+                        group -> usage.set(
+                                ruleIndex,
+                                usage.get(ruleIndex).plus(new ActiveRules.Usage(1, delta.countSeries(group)))));
     }
 }

@@ -48,7 +48,9 @@ record RunRetention(EntryContext entry) {
                                 && (group.key().equals(key) || group.runs().isFailedOrUnfinished()))
                         .limit(FAILURES_ENDED_MAX)
                 : Stream.ofNullable(history.findTombstone(key));
-        Stream.concat(tombstones.filter(Group::isExpired), Stream.ofNullable(stored).map(this::withLastPushRecorded))
+        Stream.concat(
+                        tombstones.filter(Group::isExpired),
+                        Stream.ofNullable(stored).map(this::withLastPushRecorded))
                 .forEach(group -> history.addTombstone(group.toBuilder()
                         .recordPush(group.pushSequence(), group.pushTimeNanos())
                         .build()));
@@ -58,7 +60,8 @@ record RunRetention(EntryContext entry) {
         HistoryDelta history = entry.history();
         history.removeTombstone(key);
         if (key.labels().size() == 1) {
-            history.findDeletableTombstones(key.job(), permissions).forEach(tombstone -> history.removeTombstone(tombstone.key()));
+            history.findDeletableTombstones(key.job(), permissions)
+                    .forEach(tombstone -> history.removeTombstone(tombstone.key()));
         } else if (stored != null && !stored.isExpired() && !stored.runs().isFailedOrUnfinished()) {
             history.addTombstone(stored);
         }
@@ -107,8 +110,8 @@ record RunRetention(EntryContext entry) {
                 }));
         history.wipe();
         // These settings are removed with their jobs' groups, which may take several entries.
-        storedJobSettings.forEach(
-                settings -> history.updateRunCounters(settings.key().job(), counters -> counters.with(Optional.of(settings))));
+        storedJobSettings.forEach(settings ->
+                history.updateRunCounters(settings.key().job(), counters -> counters.with(Optional.of(settings))));
     }
 
     private void moveTombstoneToTrash(Group tombstone, long deletionId) {
@@ -195,7 +198,8 @@ record RunRetention(EntryContext entry) {
                             new UndoState(RunLocation.NOWHERE, refusal, jobSettings));
         }
         Group group = stored != null ? withTombstoneRuns(tombstone, stored) : Objects.requireNonNull(tombstone);
-        RunLocation location = stored != null ? RunLocation.STORED : group.isExpired() ? RunLocation.EXPIRED : RunLocation.DELETED;
+        RunLocation location =
+                stored != null ? RunLocation.STORED : group.isExpired() ? RunLocation.EXPIRED : RunLocation.DELETED;
         return new RetiredGroup(withTrashedMetrics(group), new UndoState(location, refusal, jobSettings));
     }
 
@@ -207,7 +211,10 @@ record RunRetention(EntryContext entry) {
         return tombstone == null || stored.lastRunNanos() != 0
                 ? stored
                 : stored.toBuilder()
-                        .runs(tombstone.isExpired() ? tombstone.runs() : entry.history().runsOf(stored))
+                        .runs(
+                                tombstone.isExpired()
+                                        ? tombstone.runs()
+                                        : entry.history().runsOf(stored))
                         .runIntervals(tombstone.effectiveRunIntervals())
                         .build();
     }

@@ -70,7 +70,8 @@ final class SeriesExecutor {
                 return refusal.toOutcome(0);
             }
         }
-        Outcome outcome = new Outcome.SeriesChanged(deletionId, changedCount, deleted.isEmpty() || moveToTrash(deletionId) ? 0 : changedCount);
+        Outcome outcome = new Outcome.SeriesChanged(
+                deletionId, changedCount, deleted.isEmpty() || moveToTrash(deletionId) ? 0 : changedCount);
         return command.hasMore() || done < command.series().size()
                 ? new Outcome.Unfinished(deletionId, done, outcome)
                 : outcome;
@@ -79,8 +80,9 @@ final class SeriesExecutor {
     private @Nullable Refusal applyAction(Command.SeriesAction action, GroupFamily stored, MetricFamily selected) {
         return switch (action) {
             case DELETE -> {
-                GroupFamily removed =
-                        selected.metricCount() == 0 ? removeFamily(stored) : removeSeries(stored, selected, time -> true);
+                GroupFamily removed = selected.metricCount() == 0
+                        ? removeFamily(stored)
+                        : removeSeries(stored, selected, time -> true);
                 if (removed.metricCount() > 0) {
                     deleted.merge(removed.name(), removed, this::unionSeries);
                 }
@@ -130,8 +132,10 @@ final class SeriesExecutor {
             return null;
         }
         try {
-            Increment increment = Increments.relabelForTotals(Increment.of(moved, aggregation), aggregation, totals::spendWork);
-            GroupingKey target = totals.adjustKeyToSeries(totals.resolveTotalsKey(key, aggregation), List.of(increment.family()));
+            Increment increment =
+                    Increments.relabelForTotals(Increment.of(moved, aggregation), aggregation, totals::spendWork);
+            GroupingKey target =
+                    totals.adjustKeyToSeries(totals.resolveTotalsKey(key, aggregation), List.of(increment.family()));
             GroupFamily sum =
                     totals.add(delta.family(target, stored.name()), increment, Increment.Origin.TOTALS, warning -> {});
             return check.applyOrRollBack(target, () -> moveToGroup(target, sum));
@@ -152,7 +156,8 @@ final class SeriesExecutor {
         if (!target.equals(key) && entry.history().findImportRecord(key).sequence() != 0) {
             entry.history().recordImport(key, ImportedKeys.Entry.ADDED); // so that a retried import is not merged again
         }
-        delta.write(delta.prepareMoveTarget(source, target, caller.sequence()), List.of(sum), List.of(), caller.sequence());
+        delta.write(
+                delta.prepareMoveTarget(source, target, caller.sequence()), List.of(sum), List.of(), caller.sequence());
     }
 
     private GroupFamily removeFamily(GroupFamily stored) {

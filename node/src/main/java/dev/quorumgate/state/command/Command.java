@@ -106,7 +106,8 @@ public sealed interface Command {
      * @param failedAtNanos the time of the last rejected push, or 0 if there was none
      * @param undoesDeletion true to store the group even if it was deleted locally at a later time
      * @param addsToTotals true to add the values, once, to locally pushed totals
-     * @param backupState the group's additional state if it comes from a backup, which is imported with different semantics
+     * @param backupState the group's additional state if it comes from a backup, which is imported with different
+     *     semantics
      */
     record ImportMetadata(
             long pushedAtNanos,
@@ -398,7 +399,8 @@ public sealed interface Command {
 
         @Override
         public Command chunk(int from, int to, OptionalLong id) {
-            return new DeleteGroups(keys.subList(from, to), purpose, id.isPresent() ? id : deletionId, to < keys.size());
+            return new DeleteGroups(
+                    keys.subList(from, to), purpose, id.isPresent() ? id : deletionId, to < keys.size());
         }
 
         @Override

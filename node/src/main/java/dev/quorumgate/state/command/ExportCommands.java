@@ -54,7 +54,8 @@ public final class ExportCommands {
         try {
             PushSizeCheck.checkSeriesCount(points, rules.pushLimits());
         } catch (LimitExceededException e) {
-            return new ChunkedExport(List.of(), RefusedPoints.NONE.plus(points, String.valueOf(e.getMessage())), List.of());
+            return new ChunkedExport(
+                    List.of(), RefusedPoints.NONE.plus(points, String.valueOf(e.getMessage())), List.of());
         }
         ExportCommands commands = new ExportCommands(key, process, rules);
         families.stream()
@@ -68,7 +69,9 @@ public final class ExportCommands {
         return validator.takeErrors().isPresent()
                         || TimeFamilies.isReservedName(family.metadata().name())
                 ? new ExportedFamily(
-                        ReservedNameRewriter.addExportedPrefix(family.metadata()), family.temporality(), family.points())
+                        ReservedNameRewriter.addExportedPrefix(family.metadata()),
+                        family.temporality(),
+                        family.points())
                 : family;
     }
 
@@ -80,15 +83,17 @@ public final class ExportCommands {
             PushedFamily singlePoint = new PushedFamily(family.metadata(), List.of(point.metric()));
             try {
                 PushSizeCheck.check(key, List.of(singlePoint), rules.pushLimits());
-                PushedMetric labelled =
-                        validator.labelAndValidate(singlePoint, ReservedNameRewriter.renameReservedLabels(point.metric(), singlePoint.type(), key));
+                PushedMetric labelled = validator.labelAndValidate(
+                        singlePoint,
+                        ReservedNameRewriter.renameReservedLabels(point.metric(), singlePoint.type(), key));
                 if (family.temporality() == ExportedFamily.Temporality.CURRENT
                         && warnings.isEmpty()
                         && !seenGaugePoints.add(List.<Object>of(
                                 name, labelled.labels(), point.key().timeNanos()))) {
                     warnings.add(new Warning(Warning.Kind.SAME_SERIES, name));
                 }
-                validator.takeErrors()
+                validator
+                        .takeErrors()
                         .ifPresentOrElse(
                                 reason -> refused = refused.plus(1, reason),
                                 () -> valid.add(new ExportedFamily.Point(labelled, point.key())));
@@ -120,7 +125,8 @@ public final class ExportCommands {
                 }
             }
             chunks.get(chunks.size() - 1)
-                    .add(new Command.Points(metrics.build(family.metadata()), family.temporality(), streams, pointKeys));
+                    .add(new Command.Points(
+                            metrics.build(family.metadata()), family.temporality(), streams, pointKeys));
         }
     }
 }

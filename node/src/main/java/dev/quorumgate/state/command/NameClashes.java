@@ -31,7 +31,8 @@ public final class NameClashes {
      *
      * @param types looks up a family's type by name, and returns null for an unknown name
      */
-    public static List<CollidingFamily> find(String name, MetricType type, Function<String, @Nullable MetricType> types) {
+    public static List<CollidingFamily> find(
+            String name, MetricType type, Function<String, @Nullable MetricType> types) {
         if (!type.hasSumAndCount() && !hasDistributionSuffix(name)) {
             return List.of();
         }
@@ -49,8 +50,8 @@ public final class NameClashes {
     /** Returns the Pushgateway's error message for a name collision between two families. */
     public static String formatCollision(String name, MetricType type, String other, MetricType otherType) {
         if (name.startsWith(other)) {
-            return "collected metric named \"" + name + "\" collides with previously collected " + otherType.lowerCaseName()
-                    + " named \"" + other + "\"";
+            return "collected metric named \"" + name + "\" collides with previously collected "
+                    + otherType.lowerCaseName() + " named \"" + other + "\"";
         }
         String kind = other.endsWith(BUCKET) ? "histogram" : "histogram or summary";
         return "collected " + kind + " named \"" + name + "\" collides with previously collected metric named \""
@@ -65,7 +66,8 @@ public final class NameClashes {
         List<CollisionCandidate> candidates = new ArrayList<>();
         for (String suffix : SUFFIXES) {
             if (name.endsWith(suffix) && name.length() > suffix.length()) {
-                candidates.add(new CollisionCandidate(name.substring(0, name.length() - suffix.length()), suffix, true));
+                candidates.add(
+                        new CollisionCandidate(name.substring(0, name.length() - suffix.length()), suffix, true));
             }
             if (exposesSuffix(type, suffix)) {
                 candidates.add(new CollisionCandidate(name + suffix, suffix, false));

@@ -56,8 +56,8 @@ public sealed interface Outcome {
         }
 
         /**
-         * Returns the rejection in an outcome, including the cause of a {@link PartiallyApplied} outcome, or empty if the
-         * command was not rejected.
+         * Returns the rejection in an outcome, including the cause of a {@link PartiallyApplied} outcome, or empty if
+         * the command was not rejected.
          */
         public static Optional<Rejected> from(Outcome outcome) {
             if (outcome instanceof PartiallyApplied stopped) {
@@ -111,7 +111,8 @@ public sealed interface Outcome {
      * @param cause the cause of the first rejection
      * @param evictedSenderPoints the number of rejected points whose sender may have been evicted
      */
-    record Exported(RefusedPoints refused, Cause cause, long evictedSenderPoints, List<Warning> warnings) implements Outcome {}
+    record Exported(RefusedPoints refused, Cause cause, long evictedSenderPoints, List<Warning> warnings)
+            implements Outcome {}
 
     /** The command had no effect, because it was based on rules that are no longer current. */
     record RulesOutdated() implements Outcome {}

@@ -44,7 +44,9 @@ final class PushSizeCheck {
         for (Label label : key.labels()) {
             checkLabelLength(label, "the grouping key");
         }
-        checkLabelCount(key.labels().size() + (key.hasLabel(GroupingKey.NO_INSTANCE.name()) ? 0 : 1), "each metric of the group");
+        checkLabelCount(
+                key.labels().size() + (key.hasLabel(GroupingKey.NO_INSTANCE.name()) ? 0 : 1),
+                "each metric of the group");
         for (PushedFamily family : families) {
             String location = "metric \"" + family.name() + "\"";
             for (PushedMetric metric : family.metrics()) {
@@ -65,9 +67,11 @@ final class PushSizeCheck {
         }
         long valueBytes = Utf8Length.of(label.value());
         if (valueBytes > limits.labelValueBytes()) {
-            throw new LimitExceededException("the value of label " + quoteTruncated(label.name()) + " of " + location + " has "
-                    + valueBytes + " bytes: " + quoteTruncated(label.value()) + "; the limit is " + limits.labelValueBytes()
-                    + " (--limit.label-value-length)");
+            throw new LimitExceededException(
+                    "the value of label " + quoteTruncated(label.name()) + " of " + location + " has "
+                            + valueBytes + " bytes: " + quoteTruncated(label.value()) + "; the limit is "
+                            + limits.labelValueBytes()
+                            + " (--limit.label-value-length)");
         }
     }
 

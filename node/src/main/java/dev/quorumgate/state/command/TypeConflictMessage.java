@@ -8,8 +8,9 @@ import dev.quorumgate.metrics.model.MetricType;
 import java.util.regex.Pattern;
 
 /**
- * The error for a metric that another group exposes with a different type. It starts with the Pushgateway's wording, which clients may depend on.
- * Groups store the message as text, so {@link #simplify} must also recognize the messages of earlier versions.
+ * The error for a metric that another group exposes with a different type. It starts with the Pushgateway's wording,
+ * which clients may depend on. Groups store the message as text, so {@link #simplify} must also recognize the messages
+ * of earlier versions.
  */
 public final class TypeConflictMessage {
     private static final Pattern PATTERN = Pattern.compile(

@@ -49,9 +49,13 @@ final class ConflictMessages {
         MetricType firstType = indexEntry.groupsByType().get(0).type();
         boolean isExposedType = isUntypedCompatible ? indexEntry.exposes(family.type()) : firstType == family.type();
         if (isExposedType && (indexEntry.isWithheld() || indexEntry.earlierDuplicateCount(key) > 0)) {
-            return indexEntry.isWithheld() ? describeNameClash(indexEntry) : describeEarlierDuplicate(indexEntry, key, stored);
+            return indexEntry.isWithheld()
+                    ? describeNameClash(indexEntry)
+                    : describeEarlierDuplicate(indexEntry, key, stored);
         }
-        List<GroupingKey> crossTypeDuplicates = isUntypedCompatible ? duplicateSearch.findWithCompatibleType(indexEntry, key, stored, false) : List.of();
+        List<GroupingKey> crossTypeDuplicates = isUntypedCompatible
+                ? duplicateSearch.findWithCompatibleType(indexEntry, key, stored, false)
+                : List.of();
         return crossTypeDuplicates.isEmpty()
                 ? findTypeConflict(indexEntry, family.type())
                         .map(other ->
@@ -63,7 +67,8 @@ final class ConflictMessages {
     private Optional<FamilyIndexEntry.TypedGroups> findTypeConflict(FamilyIndexEntry indexEntry, MetricType type) {
         return indexEntry.groupsByType().stream()
                 .filter(each -> each.type() != type)
-                .min(Comparator.comparing(each -> isUntypedCompatible && each.type().isCompatibleWith(type)));
+                .min(Comparator.comparing(
+                        each -> isUntypedCompatible && each.type().isCompatibleWith(type)));
     }
 
     /** Returns the message for a push that would hide a series that the group {@code other} already exposed. */
@@ -71,7 +76,8 @@ final class ConflictMessages {
         return formatDuplicateMessage(groups.requireFamily(key, name), other);
     }
 
-    private Optional<String> describeEarlierDuplicate(FamilyIndexEntry indexEntry, GroupingKey key, GroupFamily stored) {
+    private Optional<String> describeEarlierDuplicate(
+            FamilyIndexEntry indexEntry, GroupingKey key, GroupFamily stored) {
         for (GroupingKey duplicate : duplicateSearch.findWithSameType(indexEntry, key, stored, false)) {
             GroupFamily other = groups.requireFamily(duplicate, indexEntry.name());
             if (other.createdSequence() < stored.createdSequence()) {
@@ -92,7 +98,8 @@ final class ConflictMessages {
         return NameClashResolver.findClashes(indexEntry, byName).stream()
                 .filter(other -> NameClashResolver.precedes(other, indexEntry))
                 .findFirst()
-                .map(other -> NameClashes.formatCollision(indexEntry.name(), indexEntry.type(), other.name(), other.type())
+                .map(other -> NameClashes.formatCollision(
+                                indexEntry.name(), indexEntry.type(), other.name(), other.type())
                         + " in group " + other.exposedGroups().get(0).byKey().firstKey());
     }
 

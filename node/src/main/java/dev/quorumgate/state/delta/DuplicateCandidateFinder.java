@@ -41,8 +41,8 @@ final class DuplicateCandidateFinder {
     private List<LabelNameSets.Subset> labelSubsets = List.of();
 
     /**
-     * For each element of {@link #labelSubsets}, the group that could contain the previous series, or null if that group lacks
-     * the family.
+     * For each element of {@link #labelSubsets}, the group that could contain the previous series, or null if that
+     * group lacks the family.
      */
     private @Nullable Candidate[] candidateBySubset = {};
 
@@ -144,8 +144,8 @@ final class DuplicateCandidateFinder {
     }
 
     /**
-     * Computes {@link #labelSubsets} for the current series' label names. Returns false if the attempt exceeds its work budget;
-     * the next attempt then gets a larger budget.
+     * Computes {@link #labelSubsets} for the current series' label names. Returns false if the attempt exceeds its work
+     * budget; the next attempt then gets a larger budget.
      */
     private boolean tryFindLabelSubsets() {
         hasPrevious = false;

@@ -35,7 +35,8 @@ abstract sealed class DuplicateSearch permits DuplicateSeriesSearch, LegacyDupli
     abstract boolean isWorkLimitExceeded();
 
     /** Finds duplicate series in the groups that use the metric name with the same type as the given family. */
-    final List<GroupingKey> findWithSameType(FamilyIndexEntry indexEntry, GroupingKey key, GroupFamily family, boolean isLimited) {
+    final List<GroupingKey> findWithSameType(
+            FamilyIndexEntry indexEntry, GroupingKey key, GroupFamily family, boolean isLimited) {
         return findDuplicates(indexEntry.groupsWithType(family.metadata().type()), key, family, isLimited);
     }
 
@@ -43,7 +44,8 @@ abstract sealed class DuplicateSearch permits DuplicateSeriesSearch, LegacyDupli
      * Finds duplicate series in the groups that use the metric name with a different but compatible type. The keys are
      * sorted within each type.
      */
-    final List<GroupingKey> findWithCompatibleType(FamilyIndexEntry indexEntry, GroupingKey key, GroupFamily family, boolean isLimited) {
+    final List<GroupingKey> findWithCompatibleType(
+            FamilyIndexEntry indexEntry, GroupingKey key, GroupFamily family, boolean isLimited) {
         MetricType type = family.metadata().type();
         List<GroupingKey> duplicates = new ArrayList<>();
         for (FamilyIndexEntry.TypedGroups other : indexEntry.groupsByType()) {

@@ -81,7 +81,8 @@ final class DuplicateSeriesSearch extends DuplicateSearch {
         private final List<GroupingKey> scannedDuplicates = new ArrayList<>();
         private long scanWork;
 
-        InterleavedSearch(SortedTree<GroupingKey, Integer> holders, GroupingKey key, GroupFamily family, boolean isLimited) {
+        InterleavedSearch(
+                SortedTree<GroupingKey, Integer> holders, GroupingKey key, GroupFamily family, boolean isLimited) {
             this.holders = holders;
             this.key = key;
             this.family = family;

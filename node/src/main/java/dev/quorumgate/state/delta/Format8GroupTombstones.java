@@ -26,7 +26,8 @@ final class Format8GroupTombstones {
         GroupTombstones next = tombstones.withRunsOf(group);
         List<Group> jobTombstones = next.tombstonesForJob(group.key().job());
         List<Group> sameStatus = jobTombstones.stream()
-                .filter(each -> each.runs().isFailedOrUnfinished() == group.runs().isFailedOrUnfinished())
+                .filter(each ->
+                        each.runs().isFailedOrUnfinished() == group.runs().isFailedOrUnfinished())
                 .sorted(GroupTombstones.OLDEST_FIRST)
                 .toList();
         if (sameStatus.size() > TOMBSTONES_PER_STATUS_MAX) {
@@ -55,7 +56,9 @@ final class Format8GroupTombstones {
         for (Group older : group.runs().isFailedOrUnfinished()
                 ? List.<Group>of()
                 : next.tombstonesForJob(group.key().job())) {
-            if (older.runs().isFailedOrUnfinished() && older.pushSequence() < group.createdSequence() && supersedes(group, older)) {
+            if (older.runs().isFailedOrUnfinished()
+                    && older.pushSequence() < group.createdSequence()
+                    && supersedes(group, older)) {
                 next = next.without(older.key());
             }
         }
@@ -67,6 +70,7 @@ final class Format8GroupTombstones {
         Format8HostName earlier = Format8HostName.of(failed.key());
         return earlier.isGenerated()
                 && later.hasSameWorkload(earlier)
-                && (!earlier.cronJob().isEmpty() || succeeded.firstRunNanos() - failed.firstRunNanos() >= LATER_RUN_NANOS);
+                && (!earlier.cronJob().isEmpty()
+                        || succeeded.firstRunNanos() - failed.firstRunNanos() >= LATER_RUN_NANOS);
     }
 }

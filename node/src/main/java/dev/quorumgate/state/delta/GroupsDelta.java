@@ -176,7 +176,8 @@ public final class GroupsDelta {
     }
 
     /**
-     * Returns the key under which a group is stored: the given key, unless the group was {@linkplain #removeEmptyInstanceLabel renamed}.
+     * Returns the key under which a group is stored: the given key, unless the group was
+     * {@linkplain #removeEmptyInstanceLabel renamed}.
      */
     public GroupingKey resolveKey(GroupingKey key) {
         if (!key.labels().contains(GroupingKey.NO_INSTANCE) || group(key) != null) {
@@ -267,7 +268,8 @@ public final class GroupsDelta {
      * Adds or replaces a group, and updates its families.
      *
      * @param group the group, still with its families from before the change
-     * @param written the families to add or replace, sorted by name; their {@link GroupFamily#createdSequence} is ignored
+     * @param written the families to add or replace, sorted by name; their {@link GroupFamily#createdSequence} is
+     *     ignored
      * @param removed the sorted names of the families to remove, none of which is in {@code written}
      */
     public void write(Group group, List<GroupFamily> written, List<String> removed, long sequence) {
@@ -303,7 +305,9 @@ public final class GroupsDelta {
         if (old == null || old.metadata().type() != pushed.type()) {
             return written.with(nameIndex.internMetadata(pushed), sequence);
         }
-        return written.with(old.metadata().equals(pushed) ? old.metadata() : nameIndex.internMetadata(pushed), old.createdSequence());
+        return written.with(
+                old.metadata().equals(pushed) ? old.metadata() : nameIndex.internMetadata(pushed),
+                old.createdSequence());
     }
 
     /** Sets a group's last failure. A missing group is created without families. */
@@ -337,7 +341,10 @@ public final class GroupsDelta {
         Group old = slot.value();
         chargeGroupWork(key, old == null);
         work.spendExempt(
-                0, group.runs().isEmpty() ? 0 : RUN_HASH_WORK_PER_BYTE * group.runs().bytes());
+                0,
+                group.runs().isEmpty()
+                        ? 0
+                        : RUN_HASH_WORK_PER_BYTE * group.runs().bytes());
         if (old == null) {
             labelNameSets = labelNameSets.with(key, byKey);
             seriesCount += TimeFamilies.SERIES_PER_GROUP;
@@ -465,7 +472,11 @@ public final class GroupsDelta {
 
     private void chargeGroupWork(GroupingKey key, boolean isAddedOrRemoved) {
         work.spendExempt(
-                GROUP_STEPS + (isAddedOrRemoved ? NEW_GROUP_STEPS + 2L * key.labels().size() : 0), key.encoded().length);
+                GROUP_STEPS
+                        + (isAddedOrRemoved
+                                ? NEW_GROUP_STEPS + 2L * key.labels().size()
+                                : 0),
+                key.encoded().length);
     }
 
     /** Returns the aggregation settings for pushes to the key, or empty if pushes replace the stored values. */

@@ -84,7 +84,8 @@ public final class HistoryDelta {
 
     private void evictOldestRows() {
         trash.evictOldest(quota.trashBytes(), EVICTION_STEPS_MAX);
-        while (history.idempotencyKeys().needsEviction(timeNanos, quota.keys()) && !work.hasUsedUnits(2 * EVICTION_STEPS_MAX)) {
+        while (history.idempotencyKeys().needsEviction(timeNanos, quota.keys())
+                && !work.hasUsedUnits(2 * EVICTION_STEPS_MAX)) {
             work.spend(KEY_STEPS, 0);
             history = history.with(history.idempotencyKeys().withoutOldest());
         }
@@ -128,7 +129,8 @@ public final class HistoryDelta {
             boolean isKnownGroup = baseView.byKey().get(key) != null || trash.findGroup(key) != null;
 
             history = history.withJob(
-                    job, old == null ? PushHistory.of(seconds) : old.with(seconds, isKnownGroup, format.historyDepth()));
+                    job,
+                    old == null ? PushHistory.of(seconds) : old.with(seconds, isKnownGroup, format.historyDepth()));
         }
     }
 
@@ -163,7 +165,8 @@ public final class HistoryDelta {
         work.spendExempt(history.runCounters().byJob().size(), 0);
         history.runCounters()
                 .byJob()
-                .forEachEntry((job, counters) -> counters.jobWideSettings().ifPresent(any -> possiblyEmptyJobs.add(job)));
+                .forEachEntry(
+                        (job, counters) -> counters.jobWideSettings().ifPresent(any -> possiblyEmptyJobs.add(job)));
         history.tombstones().byKey().forEachEntry((key, group) -> onTombstoneRemoved(group));
         history = history.with(RefusedGroups.EMPTY).with(GroupTombstones.EMPTY).with(JobRunCounterTable.EMPTY);
     }
@@ -188,7 +191,10 @@ public final class HistoryDelta {
             work.spendExempt(TOMBSTONE_STEPS, 4 * group.runs().bytes());
             RunIntervals intervals = group.lastRunNanos() == 0 ? runIntervalsOf(group) : group.runIntervals();
             history = history.with(history.tombstones()
-                    .withRunsOf(group.toBuilder().runs(runsOf(group)).runIntervals(intervals).build()));
+                    .withRunsOf(group.toBuilder()
+                            .runs(runsOf(group))
+                            .runIntervals(intervals)
+                            .build()));
             for (int i = 0; i < EVICTED_TOMBSTONES_MAX; i++) {
                 Group excess = history.tombstones().nextToEvict(quota.trashBytes() / 2);
                 if (excess == null) {
@@ -214,7 +220,9 @@ public final class HistoryDelta {
     }
 
     public @Nullable Group findTombstone(GroupingKey key) {
-        return history.tombstones().byKey().isEmpty() ? null : history.tombstones().byKey().get(key);
+        return history.tombstones().byKey().isEmpty()
+                ? null
+                : history.tombstones().byKey().get(key);
     }
 
     public RefusedGroups refusals() {
@@ -303,13 +311,15 @@ public final class HistoryDelta {
     public long deletedAtNanos(GroupingKey key) {
         DeletedGroup deleted = trash.findGroup(key);
         return Math.max(
-                deleted == null ? 0 : deleted.deletedAtNanos(), findImportRecord(key).deletedAtNanos());
+                deleted == null ? 0 : deleted.deletedAtNanos(),
+                findImportRecord(key).deletedAtNanos());
     }
 
     /** Records the deletion or expiry time of an imported group, and clears the group's refused push. */
     public void recordDeletion(GroupingKey key) {
         if (history.imports().byKeyHash().get(key.hash64()) != null) {
-            recordImport(key, new ImportedKeys.Entry(timeNanos, findImportRecord(key).sequence()));
+            recordImport(
+                    key, new ImportedKeys.Entry(timeNanos, findImportRecord(key).sequence()));
         }
         clearRefusal(key);
     }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The duplicate series search for one push or restore in an entry older than {@link LogFormat#BOUNDED_WORK}. It finds
- * the same groups as {@link DuplicateSeriesSearch}, but its work accounting determines which commands are rejected on replay,
- * so it must not change.
+ * the same groups as {@link DuplicateSeriesSearch}, but its work accounting determines which commands are rejected on
+ * replay, so it must not change.
  */
 final class LegacyDuplicateSearch extends DuplicateSearch {
     /** The work limit for searching all families that one command adds, equivalent to about a second. */
@@ -101,7 +101,10 @@ final class LegacyDuplicateSearch extends DuplicateSearch {
      * budget is exceeded.
      */
     private @Nullable List<GroupingKey> findByLookup(
-            SortedTree<GroupingKey, Integer> holders, List<String> keyLabelNames, GroupFamily family, WorkBudget lookupBudget) {
+            SortedTree<GroupingKey, Integer> holders,
+            List<String> keyLabelNames,
+            GroupFamily family,
+            WorkBudget lookupBudget) {
         Map<GroupingKey, Set<ByteBuffer>> seriesByCandidate = new TreeMap<>();
         List<String> previousNames = List.of();
         List<LabelNameSets.Subset> sets = List.of();
@@ -164,7 +167,8 @@ final class LegacyDuplicateSearch extends DuplicateSearch {
      */
     private IntFunction<MetricFamily> createFamilyReader(Leaf<GroupingKey, Integer> leaf, String name) {
         if (TimeFamilies.isReservedName(name)) {
-            return leaf.computeIfAbsent(CachedTimeFamilies.class, sameLeaf -> readTimeFamilies(sameLeaf, name)).families::get;
+            return leaf.computeIfAbsent(CachedTimeFamilies.class, sameLeaf -> readTimeFamilies(sameLeaf, name)).families
+                    ::get;
         }
         List<Group> holders = groups.byKey().valuesFor(leaf);
         return position -> holders.get(position).metrics(name);

@@ -18,7 +18,8 @@ final class NameClashResolver {
     private NameClashResolver() {}
 
     /** Returns the index entries whose exposed sample names clash with the given entry, sorted by name. */
-    static List<FamilyIndexEntry> findClashes(FamilyIndexEntry indexEntry, SortedTree<String, FamilyIndexEntry> byName) {
+    static List<FamilyIndexEntry> findClashes(
+            FamilyIndexEntry indexEntry, SortedTree<String, FamilyIndexEntry> byName) {
         List<FamilyIndexEntry> colliding = new ArrayList<>();
         for (NameClashes.CollidingFamily other :
                 NameClashes.find(indexEntry.name(), indexEntry.type(), name -> typeOf(byName.get(name)))) {

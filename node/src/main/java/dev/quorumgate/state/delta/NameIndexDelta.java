@@ -73,7 +73,8 @@ public final class NameIndexDelta {
      * {@link #isComparisonLimitExceeded}, and roll back if it is true.
      */
     public void limitComparisons(boolean limited) {
-        duplicateSearch = limited && !groups.format().metersDuplicateSearch() ? new LegacyDuplicateSearch(groups) : defaultSearch;
+        duplicateSearch =
+                limited && !groups.format().metersDuplicateSearch() ? new LegacyDuplicateSearch(groups) : defaultSearch;
     }
 
     /** Returns whether the families added by the current command exceeded the legacy limit on series comparisons. */
@@ -140,7 +141,11 @@ public final class NameIndexDelta {
         FamilyIndexEntry after = before;
         if (seriesToCheck != null) {
             after = registerSeries(
-                    old == null ? before : unregisterReplacedFamily(before, key, old, next), key, seriesToCheck, isUntypedCompatible, sequence);
+                    old == null ? before : unregisterReplacedFamily(before, key, old, next),
+                    key,
+                    seriesToCheck,
+                    isUntypedCompatible,
+                    sequence);
         }
         FamilyIndexEntry stored = replaceEntry(before, after.withHelpAndUnit(next.metadata()));
         if (stored.earlierDuplicateCount(key) > 0
@@ -173,7 +178,9 @@ public final class NameIndexDelta {
     /** Removes a group's family from the index. */
     void remove(GroupingKey key, GroupFamily old) {
         FamilyIndexEntry before = entryOrEmpty(old.name());
-        replaceEntry(before, unregisterSeries(before, key, old).without(key, old.metadata().type()));
+        replaceEntry(
+                before,
+                unregisterSeries(before, key, old).without(key, old.metadata().type()));
     }
 
     /** Moves a family to its group's new key. The series do not change, so neither do their duplicates. */
@@ -201,7 +208,8 @@ public final class NameIndexDelta {
         for (FamilyIndexEntry.TypedGroups holders : before.groupsByType()) {
             for (Leaf<GroupingKey, Integer> leaf : holders.byKey()) {
                 for (int i = 0; i < leaf.size(); i++) {
-                    after = registerSeries(after, leaf.key(i), groups.requireFamily(leaf.key(i), name), false, holders.since());
+                    after = registerSeries(
+                            after, leaf.key(i), groups.requireFamily(leaf.key(i), name), false, holders.since());
                 }
             }
         }
@@ -230,7 +238,9 @@ public final class NameIndexDelta {
 
     /** Returns whether families of the given type are exposed, according to the batch's log format. */
     private boolean isExposed(FamilyIndexEntry indexEntry, MetricType type) {
-        return isUntypedCompatible ? indexEntry.exposes(type) : indexEntry.groupsByType().get(0).type() == type;
+        return isUntypedCompatible
+                ? indexEntry.exposes(type)
+                : indexEntry.groupsByType().get(0).type() == type;
     }
 
     /**
@@ -244,8 +254,9 @@ public final class NameIndexDelta {
         List<GroupingKey> found = duplicateSearch.findWithSameType(indexEntry, key, family, true);
         List<Duplicate> newerDuplicates = selectNewerDuplicates(found, family);
         return adjustDuplicateCounts(indexEntry, newerDuplicates, +1)
-                .addCrossTypeDuplicates(
-                        duplicateSearch.findWithCompatibleType(indexEntry, key, family, limitsOtherTypes).size())
+                .addCrossTypeDuplicates(duplicateSearch
+                        .findWithCompatibleType(indexEntry, key, family, limitsOtherTypes)
+                        .size())
                 .with(key, family.metadata(), found.size() - newerDuplicates.size(), sequence);
     }
 
@@ -255,15 +266,21 @@ public final class NameIndexDelta {
         if (!duplicateSearch.isRequiredOnRemoval(indexEntry)) {
             return indexEntry;
         }
-        return adjustDuplicateCounts(indexEntry, selectNewerDuplicates(duplicateSearch.findWithSameType(indexEntry, key, old, false), old), -1)
-                .addCrossTypeDuplicates(-duplicateSearch.findWithCompatibleType(indexEntry, key, old, false).size());
+        return adjustDuplicateCounts(
+                        indexEntry,
+                        selectNewerDuplicates(duplicateSearch.findWithSameType(indexEntry, key, old, false), old),
+                        -1)
+                .addCrossTypeDuplicates(-duplicateSearch
+                        .findWithCompatibleType(indexEntry, key, old, false)
+                        .size());
     }
 
     /**
      * Removes the duplicate counts caused by {@code old}. Also removes the group from the entry if {@code next} has a
      * different type.
      */
-    private FamilyIndexEntry unregisterReplacedFamily(FamilyIndexEntry indexEntry, GroupingKey key, GroupFamily old, GroupFamily next) {
+    private FamilyIndexEntry unregisterReplacedFamily(
+            FamilyIndexEntry indexEntry, GroupingKey key, GroupFamily old, GroupFamily next) {
         FamilyIndexEntry updated = unregisterSeries(indexEntry, key, old);
         MetricType type = old.metadata().type();
         return type == next.metadata().type() ? updated : updated.without(key, type);
@@ -284,7 +301,8 @@ public final class NameIndexDelta {
     }
 
     /** Adds {@code change} (+1 or -1) to each given group's count of earlier duplicates. */
-    private FamilyIndexEntry adjustDuplicateCounts(FamilyIndexEntry indexEntry, List<Duplicate> newerDuplicates, int change) {
+    private FamilyIndexEntry adjustDuplicateCounts(
+            FamilyIndexEntry indexEntry, List<Duplicate> newerDuplicates, int change) {
         FamilyIndexEntry adjusted = indexEntry;
         for (Duplicate duplicate : newerDuplicates) {
             chargeIndexUpdate(duplicate.key);

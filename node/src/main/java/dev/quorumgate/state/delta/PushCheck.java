@@ -50,8 +50,8 @@ public final class PushCheck {
         if (limitError != null) {
             return new Refusal(Outcome.Cause.LIMIT, limitError);
         }
-        Refusal ruleRefusal =
-                delta.rules().checkLimits(savepoint.rules(), () -> delta.countSeries(Objects.requireNonNull(delta.group(key))));
+        Refusal ruleRefusal = delta.rules()
+                .checkLimits(savepoint.rules(), () -> delta.countSeries(Objects.requireNonNull(delta.group(key))));
         return ruleRefusal == null && checksConsistency ? checkConflicts(key) : ruleRefusal;
     }
 

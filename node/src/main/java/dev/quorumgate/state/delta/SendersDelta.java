@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The mutable working copy of the {@link Senders} table while one OTLP export is applied. Changes stay pending until
- * {@link #commitOrDiscard}: a cumulative value is tracked only once its delta is stored, so the next export makes up for a
- * rejected one. Single-use.
+ * {@link #commitOrDiscard}: a cumulative value is tracked only once its delta is stored, so the next export makes up
+ * for a rejected one. Single-use.
  */
 public final class SendersDelta {
     private static final long SENDER_STEPS = 40;
@@ -94,7 +94,8 @@ public final class SendersDelta {
     }
 
     public void putLastValue(StreamIds stream, Metric value) {
-        openSenderRow(stream).put(stream.id(), CumulativeToDelta.stripForStorage(value).toByteArray());
+        openSenderRow(stream)
+                .put(stream.id(), CumulativeToDelta.stripForStorage(value).toByteArray());
     }
 
     /**
@@ -147,7 +148,9 @@ public final class SendersDelta {
     public MutableRow openMetadataRow(long id, long startNanos) {
         MutableRow row = senders.computeIfAbsent(id, any -> {
             Sender existing = history.senders().byId().get(id);
-            StreamValues values = existing == null || existing.bytes() > METADATA_ROW_BYTES_MAX ? StreamValues.NONE : existing.values();
+            StreamValues values = existing == null || existing.bytes() > METADATA_ROW_BYTES_MAX
+                    ? StreamValues.NONE
+                    : existing.values();
             work.spendExempt(
                     EntryWorkMeter.Kind.SENDERS, SENDER_STEPS + values.size() / 4, 3L * values.packedBytes().length);
             return new MutableRow(new Sender(id, partition, startNanos, timeNanos, false, values));

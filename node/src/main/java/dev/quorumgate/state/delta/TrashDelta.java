@@ -83,7 +83,8 @@ public final class TrashDelta {
         DeletedGroup earlier = findGroup(group.key());
         boolean wouldLoseMetrics =
                 !group.wasPushed() && earlier != null && earlier.group().wasPushed();
-        if (!format.supportsHistoryAndTrash() || (wouldLoseMetrics && !(group.isExpired() && format.restoresExpiredGroups()))) {
+        if (!format.supportsHistoryAndTrash()
+                || (wouldLoseMetrics && !(group.isExpired() && format.restoresExpiredGroups()))) {
             return true; // a refused push's record must not replace metrics
         }
         // The metrics of an expired group have the same push time, so they move to this deletion.
@@ -103,7 +104,8 @@ public final class TrashDelta {
     /** Adds deleted series, replacing any series stored for the same deletion. Returns false if they do not fit. */
     public boolean addSeries(DeletedGroup series) {
         chargeGroupWork(series.group());
-        boolean fits = series.bytes() <= availableBytesFor(series.deletion()) + trash.bytesOfDeletion(series.deletion());
+        boolean fits =
+                series.bytes() <= availableBytesFor(series.deletion()) + trash.bytesOfDeletion(series.deletion());
         if (fits) {
             trash = trash.withSeries(series);
         }
@@ -170,7 +172,9 @@ public final class TrashDelta {
     void evictOldest(long targetBytes, long stepsMax) {
         long pauseAt = format.supportsMultiEntryDeletion() ? work.unitsUsed() + stepsMax : Long.MAX_VALUE;
         DeletedGroup oldest = trash.oldestEntry();
-        while (oldest != null && (oldest.isExpired(timeNanos) || trash.bytes() > targetBytes) && work.unitsUsed() < pauseAt) {
+        while (oldest != null
+                && (oldest.isExpired(timeNanos) || trash.bytes() > targetBytes)
+                && work.unitsUsed() < pauseAt) {
             remove(oldest);
             onEvicted.accept(oldest.key());
             oldest = trash.oldestEntry();

@@ -69,7 +69,8 @@ public final class PushTransaction {
                                 + "; use labels instead of names, or spread the metrics over several groups");
             }
         }
-        return new PushCheck(delta, push.checked(), push.limits()).applyOrRollBack(old.key(), () -> replaceGroup(old, written));
+        return new PushCheck(delta, push.checked(), push.limits())
+                .applyOrRollBack(old.key(), () -> replaceGroup(old, written));
     }
 
     private long countFamiliesAfterPush(GroupFamilies stored) {

@@ -43,7 +43,10 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
             return;
         }
         boolean hasConditions = !startsRun
-                || !delta.rules().document().failureConditionsOf(key, delta.matcher()).isEmpty();
+                || !delta.rules()
+                        .document()
+                        .failureConditionsOf(key, delta.matcher())
+                        .isEmpty();
         history.updateRunCounters(
                 key.job(),
                 counters -> hasConditions
@@ -84,7 +87,8 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
     private JobRunCounters recordRunEnd(JobRunCounters counters, GroupingKey key, RunHistory runs) {
         Run run = runs.pings().lastFinishedRun().orElseThrow();
         long id = computeOpenRunId(key, run.startNanos(), run.id());
-        JobRunCounters next = run.duration().map(counters::withRunDuration).orElse(counters).withoutPendingRun(id);
+        JobRunCounters next =
+                run.duration().map(counters::withRunDuration).orElse(counters).withoutPendingRun(id);
         if (!delta.format().countsRunsOnce()) {
             return next.increment(toRunResult(run.isFailure()), timeNanos);
         }

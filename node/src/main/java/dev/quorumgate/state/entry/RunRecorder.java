@@ -61,7 +61,9 @@ public final class RunRecorder {
             if (push.scope() == Command.Scope.GROUP && !group.hasExports()) {
                 runs = runs.with(ProcessHistory.NONE);
             }
-            delta.setRuns(group, evaluateFailureConditions(push, key, runs).map(runs::with).orElse(runs));
+            delta.setRuns(
+                    group,
+                    evaluateFailureConditions(push, key, runs).map(runs::with).orElse(runs));
         }
     }
 
@@ -73,7 +75,8 @@ public final class RunRecorder {
      * @param pushStatus {@code REFUSED} if the export was partly rejected, {@code RECOVERED} if it can clear an earlier
      *     rejection, or empty if neither
      */
-    public void recordExport(GroupingKey key, Run run, boolean startsRun, boolean isLatest, Optional<Run.Kind> pushStatus) {
+    public void recordExport(
+            GroupingKey key, Run run, boolean startsRun, boolean isLatest, Optional<Run.Kind> pushStatus) {
         history.clearRefusal(key);
         Group group = Objects.requireNonNull(delta.group(key));
         RunHistory runs = history.runsOf(group);
@@ -98,7 +101,8 @@ public final class RunRecorder {
             runs = runs.with(runs.processes().with(run, delta.format().supportsRunHosts()));
         }
         if (pushStatus.isPresent()
-                && (pushStatus.get() == Run.Kind.REFUSED || runs.lastPushFailure().isPresent())) {
+                && (pushStatus.get() == Run.Kind.REFUSED
+                        || runs.lastPushFailure().isPresent())) {
             runs = runs.with(Run.ofPush(pushStatus.get(), timeNanos, 0, "", run.source()));
         }
         delta.setRuns(group, runs);
@@ -172,7 +176,9 @@ public final class RunRecorder {
         // Successful pushes after a failure show how often the job fails.
         boolean followsFailure =
                 problem.isPresent() || (isEvaluated && runs.pushes().stream().anyMatch(Run::isFailure));
-        return isFailureCleared && followsFailure ? Optional.of(Run.ofPush(Run.Kind.RECOVERED, timeNanos, 0, "", "")) : Optional.empty();
+        return isFailureCleared && followsFailure
+                ? Optional.of(Run.ofPush(Run.Kind.RECOVERED, timeNanos, 0, "", ""))
+                : Optional.empty();
     }
 
     public void recordRefusal(GroupingKey key, Run refusal, List<String> userNames) {

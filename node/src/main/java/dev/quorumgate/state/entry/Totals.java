@@ -60,7 +60,8 @@ public final class Totals {
      * key are not aggregated, or the log format cannot drop labels.
      */
     public Optional<GroupingKey> resolveTotalsKey(GroupingKey pushed) {
-        return !delta.format().aggregatesPerSeries() || delta.checkKeyLength(pushed).isPresent()
+        return !delta.format().aggregatesPerSeries()
+                        || delta.checkKeyLength(pushed).isPresent()
                 ? Optional.empty()
                 : delta.aggregationOfTotals(pushed).map(rule -> resolveTotalsKey(pushed, rule));
     }
@@ -76,7 +77,8 @@ public final class Totals {
         }
         GroupingKey adjusted = key;
         for (Label label : key.labels()) {
-            if (canBeMissingFromSeries(label) && !families.stream().allMatch(family -> allSeriesHaveLabel(family, label))) {
+            if (canBeMissingFromSeries(label)
+                    && !families.stream().allMatch(family -> allSeriesHaveLabel(family, label))) {
                 adjusted = adjusted.withoutLabel(label);
             }
         }
@@ -84,7 +86,8 @@ public final class Totals {
             return adjusted;
         }
         GroupingKey withoutInstance = adjusted.withoutLabel(GroupingKey.NO_INSTANCE);
-        Optional.ofNullable(delta.group(withDefaultInstance(withoutInstance))).ifPresent(delta::removeEmptyInstanceLabel);
+        Optional.ofNullable(delta.group(withDefaultInstance(withoutInstance)))
+                .ifPresent(delta::removeEmptyInstanceLabel);
         return withoutInstance;
     }
 
@@ -122,7 +125,8 @@ public final class Totals {
                 pushed,
                 aggregation,
                 !(delta.format().enforcesGroupingLabels() && key.hasLabel(BUCKET_LABEL)),
-                name -> Optional.ofNullable(delta.nameIndex().byName().get(name)).map(FamilyIndexEntry::type),
+                name -> Optional.ofNullable(delta.nameIndex().byName().get(name))
+                        .map(FamilyIndexEntry::type),
                 this::spendWork);
     }
 
@@ -132,8 +136,8 @@ public final class Totals {
             throws NotAddableException {
         MetricFamily pushed = increment.family();
         SeriesTree series = toSeriesTree(stored);
-        MetricFamily before =
-                series.intersect(pushed, this::spendWork).asFamily(stored == null ? pushed.metadata() : stored.metadata());
+        MetricFamily before = series.intersect(pushed, this::spendWork)
+                .asFamily(stored == null ? pushed.metadata() : stored.metadata());
         Optional<BucketMergePolicy> bucketPolicy = bucketMergePolicy()
                 .map(any -> new BucketMergePolicy(
                         origin != Increment.Origin.TOTALS,
@@ -170,7 +174,8 @@ public final class Totals {
             return SeriesTree.EMPTY;
         }
         SeriesTree tree = family.tree();
-        long renewedNanos = delta.renewalNanos() == 0 ? 0 : delta.rules().clock().renewalTimeOf(family);
+        long renewedNanos =
+                delta.renewalNanos() == 0 ? 0 : delta.rules().clock().renewalTimeOf(family);
         return tree != null
                 ? tree
                 : SeriesTree.of(

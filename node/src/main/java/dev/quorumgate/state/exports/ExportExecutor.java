@@ -65,16 +65,19 @@ public final class ExportExecutor {
         this.caller = caller;
         this.delta = entry.groups();
         this.totals = entry.totals();
-        this.senders =
-                new SendersDelta(entry.history(), entry.workMeter(), export.key().job(), entry.timeNanos());
+        this.senders = new SendersDelta(
+                entry.history(), entry.workMeter(), export.key().job(), entry.timeNanos());
         this.export = export;
         this.aggregation = delta.aggregationOf(export.key()).orElse(Aggregation.DEFAULT);
         this.families = export.families();
         GroupingKey totalsKey = totals.resolveTotalsKey(export.key(), aggregation);
-        this.key = aggregation.droppedLabels().contains("instance") ? totalsKey : totals.adjustKeyToSeries(totalsKey, families);
-        this.aggregator = entry.format().supportsProcessTracking() && export.process().isPresent()
-                ? new ProcessExport(entry, caller, export, senders, key, aggregation)
-                : new Format7Export(entry, export, senders, key, aggregation);
+        this.key = aggregation.droppedLabels().contains("instance")
+                ? totalsKey
+                : totals.adjustKeyToSeries(totalsKey, families);
+        this.aggregator =
+                entry.format().supportsProcessTracking() && export.process().isPresent()
+                        ? new ProcessExport(entry, caller, export, senders, key, aggregation)
+                        : new Format7Export(entry, export, senders, key, aggregation);
     }
 
     public static Outcome apply(EntryContext entry, Caller caller, Command.Export export) {
@@ -107,7 +110,10 @@ public final class ExportExecutor {
         RefusedPoints lost = refused.plus(senders.skippedPointCount(), EVICTED_SENDER_MESSAGE);
         RefusedPoints failedPoints = aggregator.selectPointsThatFailJob(refused, lost);
         if (!failedPoints.isEmpty() && delta.group(key) != null) {
-            delta.recordFailure(key, new Group.Failure(entry.timeNanos(), failedPoints.formatMessage(), export.source()), caller.sequence());
+            delta.recordFailure(
+                    key,
+                    new Group.Failure(entry.timeNanos(), failedPoints.formatMessage(), export.source()),
+                    caller.sequence());
         }
         if (hasStored) {
             aggregator.finish(!failedPoints.isEmpty());
@@ -141,13 +147,16 @@ public final class ExportExecutor {
         if (refusal.cause() == Outcome.Cause.LIMIT || refusal.cause() == Outcome.Cause.RULE_LIMIT) {
             partitions = splitExistingFromNewSeries(slice);
         } else if (positions.size() > 1 && !entry.workMeter().hasUsedUnits(SEARCH_STEPS_MAX)) {
-            partitions = List.of(positions.subList(0, positions.size() / 2), positions.subList(positions.size() / 2, positions.size()));
+            partitions = List.of(
+                    positions.subList(0, positions.size() / 2),
+                    positions.subList(positions.size() / 2, positions.size()));
         }
         if (partitions.isEmpty() || partitions.contains(List.of())) {
             cause = refused.isEmpty() ? refusal.cause() : cause;
             refused = refused.plus(positions.size(), refusal.reason());
         } else {
-            partitions.forEach(partition -> storeOrSplit(List.of(new ExportSlice(slice.metric(), slice.offsets(), partition))));
+            partitions.forEach(
+                    partition -> storeOrSplit(List.of(new ExportSlice(slice.metric(), slice.offsets(), partition))));
         }
     }
 
@@ -158,10 +167,13 @@ public final class ExportExecutor {
         List<List<Integer>> partitions = List.of(new ArrayList<>(), new ArrayList<>());
         MetricCursor point = family.cursor();
         for (int i = 0; point.nextMetric(); i++) {
-            MetricFamily singleSeries = new MetricFamily.Builder().addLabels(point).build(family.metadata());
-            MetricCursor total =
-                    slice.toIncrement(singleSeries, aggregation, totals::spendWork).family().cursor();
-            partitions.get(total.nextMetric() && stored.contains(total) ? 0 : 1)
+            MetricFamily singleSeries =
+                    new MetricFamily.Builder().addLabels(point).build(family.metadata());
+            MetricCursor total = slice.toIncrement(singleSeries, aggregation, totals::spendWork)
+                    .family()
+                    .cursor();
+            partitions
+                    .get(total.nextMetric() && stored.contains(total) ? 0 : 1)
                     .add(slice.positions().get(i));
         }
         return partitions;

@@ -54,8 +54,9 @@ record ExportSlice(Command.Points metric, List<Integer> offsets, List<Integer> p
      */
     Increment toIncrement(MetricFamily values, Aggregation aggregation, LongConsumer work) {
         GaugeMode ruleMode = Increments.gaugeModeOf(values, aggregation, work);
-        GaugeMode mode =
-                metric.temporality() == Temporality.DELTA ? GaugeMode.SUM : ruleMode.isSum() ? GaugeMode.LAST : ruleMode;
+        GaugeMode mode = metric.temporality() == Temporality.DELTA
+                ? GaugeMode.SUM
+                : ruleMode.isSum() ? GaugeMode.LAST : ruleMode;
         return Increments.relabelForTotals(new Increment(values, mode, false), aggregation, work);
     }
 }

@@ -39,7 +39,8 @@ public record ExportedGauges(Senders senders) {
      */
     public boolean hasStaleContribution(String name, MetricCursor series, long nowNanos) {
         return ProcessTables.findContributions(senders, name, series.labels())
-                .filter(contributions -> GaugeSums.filterRecent(contributions, nowNanos).count() < contributions.size())
+                .filter(contributions ->
+                        GaugeSums.filterRecent(contributions, nowNanos).count() < contributions.size())
                 .isPresent();
     }
 }

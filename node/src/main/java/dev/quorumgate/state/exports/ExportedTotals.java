@@ -31,12 +31,16 @@ record ExportedTotals(EntryContext entry, Aggregation aggregation, Consumer<Warn
             throws NotAddableException {
         FamilyIndexEntry indexEntry = entry.groups().nameIndex().byName().get(values.name());
         MetricType otherType = Distributions.convertedType(values.type());
-        boolean hasOtherType = stored != null ? stored.metadata().type() == otherType : indexEntry != null && indexEntry.type() == otherType;
+        boolean hasOtherType = stored != null
+                ? stored.metadata().type() == otherType
+                : indexEntry != null && indexEntry.type() == otherType;
         if (!values.type().hasSumAndCount() || !hasOtherType) {
             return add(stored, values, mode, origin);
         }
         if (Distributions.hasBuckets(values)) {
-            if (stored != null && (indexEntry == null || indexEntry.groupsWithType(otherType).size() <= 1)) {
+            if (stored != null
+                    && (indexEntry == null
+                            || indexEntry.groupsWithType(otherType).size() <= 1)) {
                 entry.workMeter().spendExempt(EntryWorkMeter.Kind.TOTALS, stored.byteCount() / 8, 0);
                 MetricFamily histogram = Distributions.convertType(stored.family());
                 return add(

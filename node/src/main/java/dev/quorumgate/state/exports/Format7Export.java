@@ -68,7 +68,8 @@ final class Format7Export implements ExportAggregator {
             try {
                 deltas.add(
                         point,
-                        computeDelta(slice.metric().streams().get(slice.positions().get(i)), point.value()));
+                        computeDelta(
+                                slice.metric().streams().get(slice.positions().get(i)), point.value()));
             } catch (NotAddableException e) {
                 throw e.withMetricName(family.name() + Label.format(point.labels()));
             }
@@ -80,7 +81,9 @@ final class Format7Export implements ExportAggregator {
     private byte[] computeDelta(StreamIds stream, byte[] fields) throws NotAddableException {
         Metric previous = senders.readLastValue(stream, fields.length);
         Metric value = CumulativeToDelta.decodeValue(fields);
-        if (previous == null ? senders.baselineIfEvicted(stream, value, 0) : !CumulativeToDelta.hasHigherCount(value, previous)) {
+        if (previous == null
+                ? senders.baselineIfEvicted(stream, value, 0)
+                : !CumulativeToDelta.hasHigherCount(value, previous)) {
             return CumulativeToDelta.computeDelta(value, value).toByteArray();
         }
         senders.putLastValue(stream, value);
@@ -116,7 +119,10 @@ final class Format7Export implements ExportAggregator {
         entry.history().clearRefusal(key);
         Group group = Objects.requireNonNull(entry.groups().group(key));
         Run refusal = Run.ofPush(Run.Kind.REFUSED, entry.timeNanos(), 0, "", export.source());
-        entry.groups().setRuns(group, entry.runRecorder().updateRunTimes(key, group.runs()).with(refusal));
+        entry.groups()
+                .setRuns(
+                        group,
+                        entry.runRecorder().updateRunTimes(key, group.runs()).with(refusal));
     }
 
     @Override

@@ -27,7 +27,8 @@ record GaugeContribution(long id, long timeNanos, double value, long run) {
 
     static byte[] encode(List<GaugeContribution> contributions) {
         ByteBuffer out = ByteBuffer.allocate(BYTES * contributions.size());
-        contributions.forEach(contribution -> out.putLong(contribution.id).putLong(contribution.timeNanos).putDouble(contribution.value));
+        contributions.forEach(contribution ->
+                out.putLong(contribution.id).putLong(contribution.timeNanos).putDouble(contribution.value));
         return out.array();
     }
 

@@ -16,7 +16,12 @@ import java.time.Duration;
  * @param isIdentifiedByTime true if the owner was identified by its timestamps
  */
 record GaugeRun(
-        long startNanos, long lastNanos, long previousNanos, Owner owner, boolean isCumulative, boolean isIdentifiedByTime) {
+        long startNanos,
+        long lastNanos,
+        long previousNanos,
+        Owner owner,
+        boolean isCumulative,
+        boolean isIdentifiedByTime) {
     private static final long INACTIVITY_NANOS = Duration.ofSeconds(150).toNanos();
 
     /**
@@ -85,8 +90,11 @@ record GaugeRun(
     private boolean hasSameOwner(ProcessMatch match) {
         ExportingProcess exporter = match.exporter();
         boolean lacksTimeKey = exporter.keys().byTime() == 0;
-        boolean isSameExport = exporter.timeNanos() == previousNanos && (lacksTimeKey || previousNanos % MILLISECOND != 0);
-        return exporter.has(Trait.UNIQUE) || (exporter.nameHash() != 0 && (lacksTimeKey || !isIdentifiedByTime)) || (isIdentifiedByTime && isSameExport);
+        boolean isSameExport =
+                exporter.timeNanos() == previousNanos && (lacksTimeKey || previousNanos % MILLISECOND != 0);
+        return exporter.has(Trait.UNIQUE)
+                || (exporter.nameHash() != 0 && (lacksTimeKey || !isIdentifiedByTime))
+                || (isIdentifiedByTime && isSameExport);
     }
 
     static GaugeRun decode(byte[] encoded) {

@@ -42,7 +42,8 @@ record GaugeSums(ProcessTables tables, EntryContext entry, GaugeMode mode, Consu
                 new TreeMap<>(PushedMetric.EXPOSITION_ORDER);
         MetricCursor point = points.family().cursor();
         for (int i = 0; point.nextMetric(); i++) {
-            double value = CumulativeToDelta.decodeValue(point.value()).getGauge().getValue();
+            double value =
+                    CumulativeToDelta.decodeValue(point.value()).getGauge().getValue();
             DataPointKey pointKey = points.keys().get(i);
             GaugeContribution contribution = new GaugeContribution(
                     ProcessTables.contributionId(owner, pointKey),

@@ -77,7 +77,8 @@ record GaugeWriter(
             return writeGaugeSums(stored, latest, mode);
         }
         if (mode == GaugeMode.LAST_RUN) {
-            return writeInLastRunMode(stored, family, complete.map(MetricSnapshot::isNew).orElse(true));
+            return writeInLastRunMode(
+                    stored, family, complete.map(MetricSnapshot::isNew).orElse(true));
         }
         if (mode != GaugeMode.REPLACE) {
             return writeValues(stored, family, mode);
@@ -88,11 +89,13 @@ record GaugeWriter(
         return replaceAllSeries(stored, complete.get());
     }
 
-    private GroupFamily replaceAllSeries(@Nullable GroupFamily stored, MetricSnapshot complete) throws NotAddableException {
+    private GroupFamily replaceAllSeries(@Nullable GroupFamily stored, MetricSnapshot complete)
+            throws NotAddableException {
         MetricFamily family = complete.points().family();
         ProcessTables.Table<String, GaugeWrite> writes = tables.openGaugeWrites(key);
         Optional<GaugeWrite> last = writes.get(family.name());
-        GaugeWrite current = new GaugeWrite(match.process().runSequence(), match.exporter().timeNanos());
+        GaugeWrite current =
+                new GaugeWrite(match.process().runSequence(), match.exporter().timeNanos());
         boolean isLate = match.isOutOfOrder()
                 && last.filter(other -> other.timeNanos() > current.timeNanos()).isPresent();
         // An old export must not bring back the series that a later one has removed.
@@ -135,7 +138,11 @@ record GaugeWriter(
                     .accept(new Warning(Warning.Kind.AMBIGUOUS, latest.family().name()));
         }
         MetricFamily sums = new GaugeSums(tables, entry, mode, totals.warnings())
-                .updateSums(run.owner(), pointKey -> tables.isCumulativeSeries(match.process(), pointKey), latest, totals.aggregation());
+                .updateSums(
+                        run.owner(),
+                        pointKey -> tables.isCumulativeSeries(match.process(), pointKey),
+                        latest,
+                        totals.aggregation());
         return totals.add(stored, sums, GaugeMode.LAST, Increment.Origin.LEVEL);
     }
 
@@ -155,7 +162,9 @@ record GaugeWriter(
         if (stored != null && endedPoints.byteCount() > 0 && mode == GaugeMode.LAST) {
             remaining = stored.with(entry.totals()
                     .toSeriesTree(stored)
-                    .without(totals.findStoredSeries(stored, endedPoints.build(family.metadata())), entry.totals()::spendWork));
+                    .without(
+                            totals.findStoredSeries(stored, endedPoints.build(family.metadata())),
+                            entry.totals()::spendWork));
         }
         MetricFamily lastValues = livePoints.build(family.metadata());
         if (!family.type().hasSumAndCount()) {
@@ -164,7 +173,8 @@ record GaugeWriter(
         // During an upgrade, a newer node can classify a summary as a last-value metric, but format 8 still aggregates
         // it.
         return entry.format().supportsLastValueOfAnyType()
-                ? totals.addWithTypeConversion(remaining, ProcessPoints.fillMissingSums(lastValues), mode, Increment.Origin.LEVEL)
+                ? totals.addWithTypeConversion(
+                        remaining, ProcessPoints.fillMissingSums(lastValues), mode, Increment.Origin.LEVEL)
                 : totals.add(remaining, lastValues, mode, Increment.Origin.EXPORT);
     }
 }

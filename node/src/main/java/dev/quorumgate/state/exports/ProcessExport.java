@@ -65,7 +65,8 @@ final class ProcessExport implements ExportAggregator {
         this.tables = new ProcessTables(senders);
         this.match = ProcessSearch.find(tables, export, caller.sequence(), entry.timeNanos());
         this.points = new ProcessPoints(entry, senders, tables, match, this::warn);
-        this.runValues = new RunValues(tables, match.process(), rules.failureConditionsOf(key, matcher), entry.totals()::spendWork);
+        this.runValues = new RunValues(
+                tables, match.process(), rules.failureConditionsOf(key, matcher), entry.totals()::spendWork);
         GaugeRun run = GaugeRun.fromFirstExport(match);
         if (entry.format().supportsProcessGauges() && aggregation.needsProcessTracking()) {
             boolean hasGauges = export.metrics().stream().anyMatch(each -> each.temporality() == Temporality.CURRENT);
@@ -95,13 +96,15 @@ final class ProcessExport implements ExportAggregator {
         Temporality temporality = slice.metric().temporality();
         MetricFamily family = sent.family();
         entry.totals()
-                .spendWork(lastValueMetrics.patterns().size() + (1L + runValues.conditions().size()) * family.metricCount());
+                .spendWork(lastValueMetrics.patterns().size()
+                        + (1L + runValues.conditions().size()) * family.metricCount());
         if (temporality == Temporality.CURRENT) {
             return gaugeWriter.write(stored, sent, temporality);
         }
         if (isLastValueMetric(stored, family, temporality)) {
             if (entry.format().supportsLastValueOfAnyType()
-                    && lastValueMetrics.isAccidentalMatch(family.name(), entry.format().matchesHostMetricsByWord())) {
+                    && lastValueMetrics.isAccidentalMatch(
+                            family.name(), entry.format().matchesHostMetricsByWord())) {
                 warn(new Warning(Warning.Kind.DEFAULT_LEVEL, family.name()));
             }
             return gaugeWriter.write(stored, sent, temporality);
@@ -110,7 +113,8 @@ final class ProcessExport implements ExportAggregator {
             tables.openGaugeWrites(key).put(family.name(), GaugeWrite.ADDED);
         }
         runValues.add(sent, temporality);
-        MetricFamily deltas = temporality == Temporality.DELTA ? ProcessPoints.fillMissingSums(family) : points.toDeltas(sent);
+        MetricFamily deltas =
+                temporality == Temporality.DELTA ? ProcessPoints.fillMissingSums(family) : points.toDeltas(sent);
         return totals.addWithTypeConversion(stored, deltas, GaugeMode.SUM, Increment.Origin.EXPORT);
     }
 
@@ -135,8 +139,12 @@ final class ProcessExport implements ExportAggregator {
     @Override
     public void finish(boolean isRefused) {
         entry.groups().markExported(Objects.requireNonNull(entry.groups().group(key)));
-        Run run = runValues.evaluateRun(entry.timeNanos(), export.source(), entry.format().treatsUnsentCountersAsZero())
-                .withHost(entry.format().supportsRunHosts() ? export.process().orElseThrow().host() : "");
+        Run run = runValues
+                .evaluateRun(entry.timeNanos(), export.source(), entry.format().treatsUnsentCountersAsZero())
+                .withHost(
+                        entry.format().supportsRunHosts()
+                                ? export.process().orElseThrow().host()
+                                : "");
         match.slots().storeProcess(tables, match);
         if (entry.format().detectsAmbiguousExports()) {
             points.warnIfStartTimeShifted(key.job());
@@ -154,7 +162,8 @@ final class ProcessExport implements ExportAggregator {
                         isRefused
                                 ? Optional.of(Run.Kind.REFUSED)
                                 : export.isContinuation() ? Optional.empty() : Optional.of(Run.Kind.RECOVERED));
-        List<Warning> allWarnings = new ArrayList<>(export.process().orElseThrow().warnings());
+        List<Warning> allWarnings =
+                new ArrayList<>(export.process().orElseThrow().warnings());
         allWarnings.addAll(warnings.values());
         export.refused().reasons().forEach(reason -> allWarnings.add(new Warning(Warning.Kind.INVALID, reason)));
         if (senders.skippedPointCount() > 0) {

@@ -52,7 +52,8 @@ sealed interface ProcessMatch {
 
     /** Returns whether the export is newer than all other exports of its run. */
     default boolean isLatestExport() {
-        return startsRun() || exporter().timeNanos() > previousState().orElseThrow().timeNanos();
+        return startsRun()
+                || exporter().timeNanos() > previousState().orElseThrow().timeNanos();
     }
 
     /**
@@ -83,11 +84,14 @@ sealed interface ProcessMatch {
     /** Returns whether the export's parent process ID identifies the first known process with the same start time. */
     default boolean hasMatchingParentPid() {
         KnownProcess other = slots().byTime().collidingProcess();
-        return other != null && exporter().parentPidHash() != 0 && other.attributes().contains(exporter().parentPidHash());
+        return other != null
+                && exporter().parentPidHash() != 0
+                && other.attributes().contains(exporter().parentPidHash());
     }
 
     /** Returns whether a newer export of the same run has already arrived. */
     default boolean isOutOfOrder() {
-        return !startsRun() && exporter().timeNanos() < previousState().orElseThrow().timeNanos();
+        return !startsRun()
+                && exporter().timeNanos() < previousState().orElseThrow().timeNanos();
     }
 }

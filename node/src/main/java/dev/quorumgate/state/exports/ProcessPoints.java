@@ -74,7 +74,8 @@ final class ProcessPoints {
         for (MetricCursor point = family.cursor(); point.nextMetric(); ) {
             result.add(
                     point,
-                    CumulativeToDelta.fillMissingSum(CumulativeToDelta.decodeValue(point.value()), Metric.getDefaultInstance())
+                    CumulativeToDelta.fillMissingSum(
+                                    CumulativeToDelta.decodeValue(point.value()), Metric.getDefaultInstance())
                             .toByteArray());
         }
         return result.build(family.metadata());
@@ -88,7 +89,10 @@ final class ProcessPoints {
         for (int i = 0; point.nextMetric(); i++) {
             deltas.add(
                     point,
-                    computeDelta(points.keys().get(i), point.value(), points.family().name())
+                    computeDelta(
+                                    points.keys().get(i),
+                                    point.value(),
+                                    points.family().name())
                             .toByteArray());
         }
         return deltas.build(points.family().metadata());
@@ -99,7 +103,8 @@ final class ProcessPoints {
         StreamIds stream = resolveStream(pointKey);
         Metric previous = senders.readLastValue(stream, fields.length);
         Metric value = CumulativeToDelta.fillMissingSum(
-                CumulativeToDelta.decodeValue(fields), Objects.requireNonNullElse(previous, Metric.getDefaultInstance()));
+                CumulativeToDelta.decodeValue(fields),
+                Objects.requireNonNullElse(previous, Metric.getDefaultInstance()));
         if (previous == null) {
             if (senders.baselineIfEvicted(stream, value, process.evictedExportNanos())) {
                 return CumulativeToDelta.computeDelta(value, value);
@@ -109,7 +114,8 @@ final class ProcessPoints {
             if (inherited != null) {
                 return computeIncrease(inherited, value, warn);
             }
-            if (CumulativeToDelta.hasPositiveCount(value) && (newestStream == null || isNewer(pointKey, newestStream))) {
+            if (CumulativeToDelta.hasPositiveCount(value)
+                    && (newestStream == null || isNewer(pointKey, newestStream))) {
                 newestStream = pointKey;
                 newestMetricName = name;
             }
@@ -160,7 +166,9 @@ final class ProcessPoints {
                 .isPresent()) {
             warnings.accept(new Warning(Warning.Kind.MOVING_START, newestMetricName));
         }
-        starts.put(exporter.resourceHash(), new LastStreamStart(exporter.resourceHash(), pointKey.startNanos(), pointKey.timeNanos()));
+        starts.put(
+                exporter.resourceHash(),
+                new LastStreamStart(exporter.resourceHash(), pointKey.startNanos(), pointKey.timeNanos()));
     }
 
     /**
@@ -170,7 +178,9 @@ final class ProcessPoints {
     private StreamIds resolveStream(DataPointKey pointKey) {
         StreamIds sentStream = match.exporter().streamIdsOf(pointKey);
         StreamIds processStream = StreamIds.of(process.resource(), process.isNamed(), pointKey);
-        return processStream.equals(sentStream) || tables.hasValue(processStream) || !tables.hasValue(sentStream) ? processStream : sentStream;
+        return processStream.equals(sentStream) || tables.hasValue(processStream) || !tables.hasValue(sentStream)
+                ? processStream
+                : sentStream;
     }
 
     /**
@@ -189,7 +199,8 @@ final class ProcessPoints {
         if (process.parent() == 0) {
             return null;
         }
-        Optional<Metric> parentValue = tables.findStreamValue(StreamIds.of(process.parent(), process.isNamed(), pointKey));
+        Optional<Metric> parentValue =
+                tables.findStreamValue(StreamIds.of(process.parent(), process.isNamed(), pointKey));
         if (parentValue.isEmpty()) {
             return null;
         }
@@ -246,14 +257,15 @@ final class ProcessPoints {
         MetricFamily.Builder latest = new MetricFamily.Builder();
         List<DataPointKey> pointKeys = new ArrayList<>();
         MetricCursor point = points.family().cursor();
-        boolean isAnonymous = match.exporter().keys().byTime() == 0 && match.exporter().nameHash() == 0;
+        boolean isAnonymous =
+                match.exporter().keys().byTime() == 0 && match.exporter().nameHash() == 0;
         for (int i = 0; point.nextMetric(); i++) {
             DataPointKey pointKey = points.keys().get(i);
             Optional<LastGaugePoint> previous = lastValues.get(pointKey);
             LastGaugePoint next = LastGaugePoint.of(pointKey, point.value());
             long previousNanos = previous.map(LastGaugePoint::timeNanos).orElse(0L);
-            boolean isLate =
-                    pointKey.timeNanos() < previousNanos && !(match.startsRun() && previousNanos > nowNanos + CLOCK_SKEW_NANOS_MAX);
+            boolean isLate = pointKey.timeNanos() < previousNanos
+                    && !(match.startsRun() && previousNanos > nowNanos + CLOCK_SKEW_NANOS_MAX);
             if (isLate && isAnonymous) {
                 warnings.accept(
                         new Warning(Warning.Kind.AMBIGUOUS, points.family().name()));

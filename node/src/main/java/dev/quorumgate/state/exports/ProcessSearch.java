@@ -52,7 +52,8 @@ final class ProcessSearch {
                 .or(search::findByPrecedingDeltas)
                 .or(search::findByUniqueName)
                 .or(search::findForRetryOrContinuation)
-                .<ProcessMatch>map(candidate -> new ProcessMatch.SameRun(search.slots, candidate, candidate.withExport(search.exporter)))
+                .<ProcessMatch>map(candidate ->
+                        new ProcessMatch.SameRun(search.slots, candidate, candidate.withExport(search.exporter)))
                 .orElseGet(() -> search.startRun(sequence, nowNanos));
     }
 
@@ -70,8 +71,10 @@ final class ProcessSearch {
 
     private Optional<KnownProcess> findByUniqueName() {
         long deltaGapMax = exporter.has(Trait.CERTAIN) ? GAP_NANOS_MAX : PID_GAP_NANOS_MAX;
-long gapMax = exporter.has(Trait.CUMULATIVE) ? 0 : deltaGapMax;
-        return findByName().filter(candidate -> exporter.has(Trait.UNIQUE) && exporter.startNanos() - candidate.timeNanos() <= gapMax);
+        long gapMax = exporter.has(Trait.CUMULATIVE) ? 0 : deltaGapMax;
+        return findByName()
+                .filter(candidate ->
+                        exporter.has(Trait.UNIQUE) && exporter.startNanos() - candidate.timeNanos() <= gapMax);
     }
 
     /**
@@ -80,7 +83,8 @@ long gapMax = exporter.has(Trait.CUMULATIVE) ? 0 : deltaGapMax;
      */
     private Optional<KnownProcess> findForRetryOrContinuation() {
         return findByName()
-                .filter(candidate -> !exporter.has(Trait.UNIQUE) && slots.byTime().id() == 0)
+                .filter(candidate ->
+                        !exporter.has(Trait.UNIQUE) && slots.byTime().id() == 0)
                 .filter(candidate -> export.isContinuation()
                         || (export.id() == 0
                                 && exporter.timeNanos() <= candidate.timeNanos()
@@ -93,12 +97,15 @@ long gapMax = exporter.has(Trait.CUMULATIVE) ? 0 : deltaGapMax;
 
     private ProcessMatch startRun(long sequence, long nowNanos) {
         // A collector can split an export, and a later chunk then has a later start time.
-        Optional<KnownProcess> overlapping = findByName().filter(candidate -> exporter.startNanos() <= candidate.timeNanos());
+        Optional<KnownProcess> overlapping =
+                findByName().filter(candidate -> exporter.startNanos() <= candidate.timeNanos());
         long timeKey = slots.byTime().id();
         long age = exporter.timeNanos() - exporter.startNanos();
         boolean hasStartTime = timeKey != 0 || exporter.has(Trait.UNIQUE);
         KnownProcess process = new KnownProcess(
-                timeKey != 0 && !exporter.has(Trait.UNIQUE) ? timeKey : slots.byName().id(),
+                timeKey != 0 && !exporter.has(Trait.UNIQUE)
+                        ? timeKey
+                        : slots.byName().id(),
                 overlapping.map(KnownProcess::resource).orElse(exporter.resourceHash()),
                 overlapping.map(KnownProcess::isNamed).orElse(exporter.has(Trait.NAMED)),
                 exporter.nameHash(),
@@ -114,6 +121,7 @@ long gapMax = exporter.has(Trait.CUMULATIVE) ? 0 : deltaGapMax;
     }
 
     private Optional<KnownProcess> findPossibleParent() {
-        return Optional.ofNullable(slots.byTime().collidingProcess()).filter(candidate -> candidate.isRelatedByFork(exporter));
+        return Optional.ofNullable(slots.byTime().collidingProcess())
+                .filter(candidate -> candidate.isRelatedByFork(exporter));
     }
 }

@@ -21,7 +21,9 @@ record ProcessSlots(ExportingProcess exporter, boolean isContinuation, Slot byTi
      * @param collidingProcess the different process that already occupies the key, or null if there is no collision
      */
     record Slot(
-            long id, @Nullable KnownProcess matchedProcess, @Nullable KnownProcess collidingProcess) {}
+            long id,
+            @Nullable KnownProcess matchedProcess,
+            @Nullable KnownProcess collidingProcess) {}
 
     static ProcessSlots of(ProcessTables tables, Command.Export export) {
         ExportingProcess exporter = export.process().orElseThrow();

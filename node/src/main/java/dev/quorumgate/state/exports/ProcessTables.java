@@ -46,7 +46,10 @@ final class ProcessTables {
 
     /** A typed map backed by one row of the sender table. */
     record Table<K, V>(
-            SendersDelta.MutableRow row, ToLongFunction<K> idOf, Function<byte[], V> decode, Function<V, byte[]> encode) {
+            SendersDelta.MutableRow row,
+            ToLongFunction<K> idOf,
+            Function<byte[], V> decode,
+            Function<V, byte[]> encode) {
         Optional<V> get(K key) {
             return Optional.ofNullable(row.get(idOf.applyAsLong(key))).map(decode);
         }
@@ -93,7 +96,8 @@ final class ProcessTables {
 
     /** Returns a stream's value from before this export, without updating its sender's last-seen time. */
     Optional<Metric> findStreamValue(StreamIds stream) {
-        return Optional.ofNullable(senders.peekValue(stream.sender(), stream.id())).map(CumulativeToDelta::decodeValue);
+        return Optional.ofNullable(senders.peekValue(stream.sender(), stream.id()))
+                .map(CumulativeToDelta::decodeValue);
     }
 
     boolean hasValue(StreamIds stream) {
@@ -129,7 +133,9 @@ final class ProcessTables {
                 LastStreamStart::encode);
     }
 
-    /** Records the {@link ExportingProcess#contentHash} hash, and returns whether an earlier export had the same hash. */
+    /**
+     * Records the {@link ExportingProcess#contentHash} hash, and returns whether an earlier export had the same hash.
+     */
     boolean detectDuplicateContent(ExportingProcess exporter) {
         senders.openMetadataRow(exporter.contentHash(), 0).put(VALUE, new byte[0]);
         return senders.peekValue(exporter.contentHash(), VALUE) != null;
@@ -140,7 +146,8 @@ final class ProcessTables {
      * each series' last value have no entry.
      */
     Table<String, GaugeWrite> openGaugeWrites(GroupingKey key) {
-        return new Table<>(senders.openMetadataRow(gaugeWritesRowId(key), 0), Hash64::of, GaugeWrite::decode, GaugeWrite::encode);
+        return new Table<>(
+                senders.openMetadataRow(gaugeWritesRowId(key), 0), Hash64::of, GaugeWrite::decode, GaugeWrite::encode);
     }
 
     /** Reads how a gauge was last written from an immutable sender table. See {@link #openGaugeWrites}. */
@@ -190,10 +197,12 @@ final class ProcessTables {
         long sender = match.exporter().has(ExportingProcess.Trait.UNIQUE)
                 ? match.process().id()
                 : match.process().resource();
-        SendersDelta.MutableRow row = senders.openMetadataRow(Hash64.mix(Hash64.mix(key.hash64(), GAUGE_RUN), sender), 0);
+        SendersDelta.MutableRow row =
+                senders.openMetadataRow(Hash64.mix(Hash64.mix(key.hash64(), GAUGE_RUN), sender), 0);
         byte[] encoded = row.get(GAUGE_RUN);
-        GaugeRun run =
-                encoded == null ? GaugeRun.fromFirstExport(match) : GaugeRun.decode(encoded).withExport(match, hasGauges);
+        GaugeRun run = encoded == null
+                ? GaugeRun.fromFirstExport(match)
+                : GaugeRun.decode(encoded).withExport(match, hasGauges);
         row.put(GAUGE_RUN, run.encode());
         // Opening a row renews it, which protects it from eviction while the run lasts.
         senders.openMetadataRow(Hash64.mix(run.owner().run(), OWNERS), 0);
@@ -225,7 +234,8 @@ final class ProcessTables {
      * series is not a gauge sum.
      */
     static Optional<List<GaugeContribution>> findContributions(Senders senderTable, String name, List<Label> labels) {
-        return findValue(senderTable, gaugeSumRowId(name, labels), VALUE).map(contributions -> GaugeContribution.decode(contributions, null));
+        return findValue(senderTable, gaugeSumRowId(name, labels), VALUE)
+                .map(contributions -> GaugeContribution.decode(contributions, null));
     }
 
     void putContributions(String name, List<Label> labels, List<GaugeContribution> contributions, boolean withRuns) {

@@ -69,7 +69,13 @@ record RunValues(ProcessTables tables, KnownProcess process, List<FailureConditi
                     && condition.hasCounterName()
                     && condition.isMetBy(0)) {
                 run = new Run(
-                        Run.Kind.EXPORTED_TOO_LITTLE, nowNanos, start, process.runSequence(), 0, condition.text(), source);
+                        Run.Kind.EXPORTED_TOO_LITTLE,
+                        nowNanos,
+                        start,
+                        process.runSequence(),
+                        0,
+                        condition.text(),
+                        source);
             }
             for (int i = 0; i < values.size() && run.kind() != Run.Kind.EXPORTED_FAILURE; i++) {
                 double value = values.valueAt(i).value();

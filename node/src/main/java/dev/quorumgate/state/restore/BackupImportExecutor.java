@@ -102,11 +102,13 @@ public final class BackupImportExecutor {
     private boolean restoreRunsAndSettings(Group group, boolean isStored) {
         HistoryDelta history = entry.history();
         String job = push.key().job();
-        boolean hadSettings = history.runCounters().forJob(job).jobWideSettings().isPresent();
+        boolean hadSettings =
+                history.runCounters().forJob(job).jobWideSettings().isPresent();
         boolean hadRuns = history.findTombstone(push.key()) != null;
-        DeletedGroup.RunLocation location = group.lastRunNanos() == 0 && group.runs().isEmpty()
-                ? DeletedGroup.RunLocation.NOWHERE
-                : saved.isExpired() ? DeletedGroup.RunLocation.EXPIRED : DeletedGroup.RunLocation.DELETED;
+        DeletedGroup.RunLocation location =
+                group.lastRunNanos() == 0 && group.runs().isEmpty()
+                        ? DeletedGroup.RunLocation.NOWHERE
+                        : saved.isExpired() ? DeletedGroup.RunLocation.EXPIRED : DeletedGroup.RunLocation.DELETED;
         Optional<JobRunCounters.JobWideSettings> jobSettings = saved.jobSettings()
                 .map(savedSettings -> new JobRunCounters.JobWideSettings(
                         savedSettings.settings(), push.key(), savedSettings.source(), savedSettings.sinceNanos()));
@@ -117,16 +119,21 @@ public final class BackupImportExecutor {
 
     private Group buildGroup() {
         GroupingKey key = push.key();
-        Group.Builder group = Group.empty(saved.isRenamed() ? Totals.withDefaultInstance(key) : key, caller.sequence()).toBuilder()
-                .key(key)
-                .recordPush(caller.sequence(), times.pushedAtNanos())
-                .failure(new Group.Failure(times.failedAtNanos(), saved.failureReason(), saved.failureSource()))
-                .sources(new RecentPushers(saved.replacedBy(), "", 0))
-                .runs(buildRunHistory());
+        Group.Builder group =
+                Group.empty(saved.isRenamed() ? Totals.withDefaultInstance(key) : key, caller.sequence()).toBuilder()
+                        .key(key)
+                        .recordPush(caller.sequence(), times.pushedAtNanos())
+                        .failure(new Group.Failure(times.failedAtNanos(), saved.failureReason(), saved.failureSource()))
+                        .sources(new RecentPushers(saved.replacedBy(), "", 0))
+                        .runs(buildRunHistory());
         if (restoresFullState) {
             saved.runIntervals()
                     .ifPresent(intervals -> group.runIntervals(new RunIntervals(
-                            intervals.firstNanos(), intervals.lastNanos(), intervals.gapSeconds(), intervals.earlierGapSeconds(), 0)));
+                            intervals.firstNanos(),
+                            intervals.lastNanos(),
+                            intervals.gapSeconds(),
+                            intervals.earlierGapSeconds(),
+                            0)));
         }
         return (saved.isExpired() ? group.markExpired() : group)
                 .hasExports(saved.hasExports())
@@ -153,14 +160,19 @@ public final class BackupImportExecutor {
                         List.of(),
                         "",
                         Utf16.lastChars(saved.output(), PingHistory.OUTPUT_LENGTH_MAX)),
-                savedRuns.stream().filter(run -> !run.isPing() && !run.isExport()).toList(),
+                savedRuns.stream()
+                        .filter(run -> !run.isPing() && !run.isExport())
+                        .toList(),
                 Optional.empty(),
                 new ProcessHistory(savedRuns.stream().filter(Run::isExport).toList()),
                 List.of(),
                 saved.pingSettings()
                         .filter(any -> restoresFullState)
                         .map(savedSettings -> new PingSettings(
-                                savedSettings.settings(), savedSettings.source(), savedSettings.sinceNanos(), savedSettings.latestNanos())));
+                                savedSettings.settings(),
+                                savedSettings.source(),
+                                savedSettings.sinceNanos(),
+                                savedSettings.latestNanos())));
     }
 
     private List<GroupFamily> buildPushedFamilies() {

@@ -74,7 +74,8 @@ public final class Format8SeriesRestore {
             SeriesTree series = totals.toSeriesTree(family);
             SeriesTree chunk =
                     current == null || isReplaced(family, current) ? series : series.limit(SERIES_MAX, BYTES_MAX);
-            GroupingKey adjustedKey = totals.adjustKeyToSeries(key, List.of(family.with(chunk).family()));
+            GroupingKey adjustedKey =
+                    totals.adjustKeyToSeries(key, List.of(family.with(chunk).family()));
             if (!adjustedKey.equals(key)) {
                 key = adjustedKey;
                 current = findCurrentFamily(family);
@@ -134,7 +135,8 @@ public final class Format8SeriesRestore {
         }
         GroupFamily next;
         try {
-            next = totals.compact(current == null ? deleted.withRenewedNanos(delta.renewalNanos()) : mergeFamilies(deleted, current));
+            next = totals.compact(
+                    current == null ? deleted.withRenewedNanos(delta.renewalNanos()) : mergeFamilies(deleted, current));
         } catch (NotAddableException e) {
             return Refusal.from(e);
         }
@@ -151,12 +153,18 @@ public final class Format8SeriesRestore {
     private GroupFamily mergeFamilies(GroupFamily deleted, GroupFamily current) throws NotAddableException {
         MetricFamily old = deleted.family().mergeChunks();
         SeriesTree series = totals.toSeriesTree(current);
-        MetricFamily newerSeries =
-                series.intersect(old, totals::spendWork).asFamily(current.metadata()).mergeChunks();
+        MetricFamily newerSeries = series.intersect(old, totals::spendWork)
+                .asFamily(current.metadata())
+                .mergeChunks();
         Optional<Aggregation> aggregation = findAggregation();
         MetricFamily sum = aggregation.isPresent()
                 ? Increment.of(newerSeries, aggregation.get())
-                        .addTo(old, Increment.Origin.PUSH, entry.timeNanos(), totals.bucketMergePolicy(), totals::spendWork)
+                        .addTo(
+                                old,
+                                Increment.Origin.PUSH,
+                                entry.timeNanos(),
+                                totals.bucketMergePolicy(),
+                                totals::spendWork)
                 : old;
         return new GroupFamily(
                 sum.metadata(),

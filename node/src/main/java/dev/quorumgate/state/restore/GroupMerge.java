@@ -103,7 +103,8 @@ final class GroupMerge {
 
     private @Nullable Refusal merge(boolean checksConsistency, StoreLimits limits) throws NotAddableException {
         // drop_labels applies to pushes, and leaves stored series as they are.
-        Optional<Aggregation> aggregation = delta.aggregationOfTotals(savedGroup.key()).map(Aggregation::withNoDroppedLabels);
+        Optional<Aggregation> aggregation =
+                delta.aggregationOfTotals(savedGroup.key()).map(Aggregation::withNoDroppedLabels);
         Group current = resolveTargetGroup(aggregation);
         entry.workMeter()
                 .spendExempt(
@@ -131,7 +132,9 @@ final class GroupMerge {
             return written.isEmpty() ? null : validateAndWrite(current, current, List.of(), checksConsistency, limits);
         }
         List<String> removed = usesPut && !hasNewerPush ? findNamesRemovedByPut(current) : List.of();
-        if (delta.group(current.key()) == null || current.pushTimeNanos() < savedGroup.pushTimeNanos() || !removed.isEmpty()) {
+        if (delta.group(current.key()) == null
+                || current.pushTimeNanos() < savedGroup.pushTimeNanos()
+                || !removed.isEmpty()) {
             effects.add(BackupEffect.STORED);
         }
         Group merged = mergeRunHistory(current, hasNewerPush);
@@ -140,20 +143,25 @@ final class GroupMerge {
         }
         boolean hasChanged =
                 !written.isEmpty() || effects.contains(BackupEffect.STORED) || effects.contains(BackupEffect.RUNS);
-        return hasChanged ? validateAndWrite(current, mergeGroupMetadata(merged), removed, checksConsistency, limits) : null;
+        return hasChanged
+                ? validateAndWrite(current, mergeGroupMetadata(merged), removed, checksConsistency, limits)
+                : null;
     }
 
     private Group resolveTargetGroup(Optional<Aggregation> aggregation) {
-        GroupingKey key =
-                aggregation.map(rule -> totals.resolveTotalsKey(savedGroup.key(), rule)).orElseGet(() -> delta.resolveKey(savedGroup.key()));
+        GroupingKey key = aggregation
+                .map(rule -> totals.resolveTotalsKey(savedGroup.key(), rule))
+                .orElseGet(() -> delta.resolveKey(savedGroup.key()));
         // An import has already added the grouping labels to its families.
         if (aggregation.isPresent() || !restorable.isBackup()) {
             key = totals.adjustKeyToSeries(key, restorable.families());
         }
-        boolean isRenamed =
-                savedGroup.isRenamed() || (!restorable.isBackup() && savedGroup.key().hasLabel("instance") && !key.hasLabel("instance"));
+        boolean isRenamed = savedGroup.isRenamed()
+                || (!restorable.isBackup() && savedGroup.key().hasLabel("instance") && !key.hasLabel("instance"));
         return delta.group(key) == null && isRenamed
-                ? Group.empty(Totals.withDefaultInstance(key), sequence).toBuilder().key(key).build()
+                ? Group.empty(Totals.withDefaultInstance(key), sequence).toBuilder()
+                        .key(key)
+                        .build()
                 : delta.groupOrEmpty(key, sequence);
     }
 
@@ -165,7 +173,8 @@ final class GroupMerge {
         return current.pushTimeNanos() > savedGroup.pushTimeNanos()
                 && (current.isExpired()
                         || current.runs().pings().finishedRuns().isEmpty()
-                        || pushedFamilies(current).anyMatch(family -> family.pushedAtNanos() > savedGroup.pushTimeNanos()));
+                        || pushedFamilies(current)
+                                .anyMatch(family -> family.pushedAtNanos() > savedGroup.pushTimeNanos()));
     }
 
     /**
@@ -220,7 +229,8 @@ final class GroupMerge {
      */
     private GroupFamily withoutEmptyLabels(GroupFamily saved, Aggregation aggregation) throws NotAddableException {
         MetricFamily family = saved.family();
-        Increment relabelled = Increments.relabelForTotals(Increment.of(family, aggregation), aggregation, totals::spendWork);
+        Increment relabelled =
+                Increments.relabelForTotals(Increment.of(family, aggregation), aggregation, totals::spendWork);
         return relabelled.family().equals(family)
                 ? saved
                 : new GroupFamily(
@@ -249,7 +259,8 @@ final class GroupMerge {
         }
         Increment ruleIncrement = Increment.of(family, aggregation);
         GaugeMode mode = entry.format().mergesOnUndo()
-                ? new ExportedGauges(entry.history().senders()).resolveMergeMode(group.key(), current.family(), ruleIncrement.mode())
+                ? new ExportedGauges(entry.history().senders())
+                        .resolveMergeMode(group.key(), current.family(), ruleIncrement.mode())
                 : ruleIncrement.mode();
         if (mode.removesMissingSeries() && ruleIncrement.replacesAllSeries(current.family())) {
             mergeUnaggregatedFamily(group, saved);
@@ -258,8 +269,9 @@ final class GroupMerge {
         MetricType type =
                 family.type() == MetricType.UNTYPED ? current.metadata().type() : family.type();
         SeriesTree series = totals.toSeriesTree(current);
-        MetricFamily overlapping =
-                series.intersect(family, totals::spendWork).asFamily(current.metadata()).mergeChunks();
+        MetricFamily overlapping = series.intersect(family, totals::spendWork)
+                .asFamily(current.metadata())
+                .mergeChunks();
         totals.spendWork(SERIES_STEPS * family.metricCount() + (family.byteCount() + overlapping.byteCount()) / 4);
         long savedAtNanos = switch (restorable.source()) {
             // Series with empty labels may have been merged into a total of any age, so they are never added.
@@ -282,7 +294,7 @@ final class GroupMerge {
         }
         if (result.hasKept()) {
             BackupEffect gaugeEffect = mode.isSum() ? BackupEffect.GAUGES_KEPT : BackupEffect.PUSHED_SINCE;
-effects.add(GaugeMode.isIgnoredFor(type) ? BackupEffect.TOTALS_KEPT : gaugeEffect);
+            effects.add(GaugeMode.isIgnoredFor(type) ? BackupEffect.TOTALS_KEPT : gaugeEffect);
         }
         if (result.changed().metricCount() > 0) {
             overwriteSeries(current, series, result.changed(), saved.pushedAtNanos());
@@ -305,7 +317,8 @@ effects.add(GaugeMode.isIgnoredFor(type) ? BackupEffect.TOTALS_KEPT : gaugeEffec
     private Group mergeRunHistory(Group current, boolean hasNewerPush) {
         boolean restoresFullState = entry.format().mergesOnUndo();
         RunHistory currentRuns = restoresFullState ? entry.history().runsOf(current) : current.runs();
-        RunHistory runs = RunHistoryMerger.merge(currentRuns, savedGroup.runs(), restorable.savedAtNanos(), hasNewerPush);
+        RunHistory runs =
+                RunHistoryMerger.merge(currentRuns, savedGroup.runs(), restorable.savedAtNanos(), hasNewerPush);
         if (!runs.equals(current.runs())) {
             effects.add(BackupEffect.RUNS);
         }
@@ -313,9 +326,14 @@ effects.add(GaugeMode.isIgnoredFor(type) ? BackupEffect.TOTALS_KEPT : gaugeEffec
         if (restoresFullState) {
             RunIntervals intervals = entry.history().runIntervalsOf(current);
             boolean hasRunSince = intervals.lastNanos() > savedGroup.lastRunNanos();
-            next.runIntervals(hasRunSince ? intervals.withEarlierRuns(savedGroup.effectiveRunIntervals()) : savedGroup.runIntervals().isEmpty() ? current.runIntervals() : savedGroup.runIntervals());
+            next.runIntervals(
+                    hasRunSince
+                            ? intervals.withEarlierRuns(savedGroup.effectiveRunIntervals())
+                            : savedGroup.runIntervals().isEmpty() ? current.runIntervals() : savedGroup.runIntervals());
             // Without run intervals, only a push after its creation shows that a group is not a one-off.
-            if (delta.group(current.key()) == null && savedGroup.runIntervals().isEmpty() && savedGroup.pushSequence() > savedGroup.createdSequence()) {
+            if (delta.group(current.key()) == null
+                    && savedGroup.runIntervals().isEmpty()
+                    && savedGroup.pushSequence() > savedGroup.createdSequence()) {
                 next.createdSequence(sequence - 1);
             }
         }
@@ -369,7 +387,8 @@ effects.add(GaugeMode.isIgnoredFor(type) ? BackupEffect.TOTALS_KEPT : gaugeEffec
     private GroupFamily toRestoredFamily(GroupFamily saved) {
         return saved.pushedAtNanos() == clampToEntryTime(saved.pushedAtNanos())
                 ? saved.withRenewedNanos(delta.renewalNanos())
-                : new GroupFamily(saved.family(), sequence, clampToEntryTime(saved.pushedAtNanos()), delta.renewalNanos());
+                : new GroupFamily(
+                        saved.family(), sequence, clampToEntryTime(saved.pushedAtNanos()), delta.renewalNanos());
     }
 
     private void overwriteSeries(GroupFamily current, SeriesTree series, MetricFamily changed, long pushedAtNanos) {
@@ -413,8 +432,8 @@ effects.add(GaugeMode.isIgnoredFor(type) ? BackupEffect.TOTALS_KEPT : gaugeEffec
     private @Nullable Refusal validateAndWrite(
             Group current, Group next, List<String> removed, boolean checksConsistency, StoreLimits limits) {
         long newNames = written.keySet().stream()
-                        .filter(name ->
-                                !RunFamilies.isRunFamily(name) && current.families().get(name) == null)
+                        .filter(name -> !RunFamilies.isRunFamily(name)
+                                && current.families().get(name) == null)
                         .count()
                 - removed.size();
         int limit = entry.format().metricNamesMax(restorable.metrics().size());
@@ -429,7 +448,8 @@ effects.add(GaugeMode.isIgnoredFor(type) ? BackupEffect.TOTALS_KEPT : gaugeEffec
             entry.history().removeTombstone(current.key()); // the group has its runs again
         }
         return new PushCheck(delta, checksConsistency, limits)
-                .applyOrRollBack(current.key(), () -> delta.write(next, List.copyOf(written.values()), removed, sequence));
+                .applyOrRollBack(
+                        current.key(), () -> delta.write(next, List.copyOf(written.values()), removed, sequence));
     }
 
     /** Clamps a timestamp to the log entry's time, because the store must not contain timestamps later than its log. */

@@ -14,7 +14,8 @@ record RunHistoryRestorer(HistoryDelta history) {
     void restore(Group group, DeletedGroup.UndoState remains, boolean isStored) {
         if (!isStored && history.findTombstone(group.key()) == null) {
             switch (remains.runLocation()) {
-                case EXPIRED -> history.addTombstone(group.toBuilder().markExpired().build());
+                case EXPIRED ->
+                    history.addTombstone(group.toBuilder().markExpired().build());
                 case DELETED -> history.addTombstone(group);
                 case STORED, NOWHERE -> {}
             }

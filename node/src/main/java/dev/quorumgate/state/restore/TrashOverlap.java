@@ -24,7 +24,9 @@ record TrashOverlap(List<Long> deletions, Optional<GroupingKey> group) {
 
     static TrashOverlap of(EntryContext entry, GroupingKey key) {
         return new TrashOverlap(
-                entry.trash().findSeriesDeletions(key).stream().map(DeletedGroup::deletion).toList(),
+                entry.trash().findSeriesDeletions(key).stream()
+                        .map(DeletedGroup::deletion)
+                        .toList(),
                 Optional.of(key).filter(any -> entry.format().mergesOnUndo()));
     }
 
@@ -33,7 +35,8 @@ record TrashOverlap(List<Long> deletions, Optional<GroupingKey> group) {
         entry.totals().spendWork(deletions.size());
         boolean hadNewer = false;
         for (long id : deletions) {
-            hadNewer |= removeImportedSeries(entry, entry.trash().findDeletedSeries(id), imported, pushedAtNanos, false);
+            hadNewer |=
+                    removeImportedSeries(entry, entry.trash().findDeletedSeries(id), imported, pushedAtNanos, false);
         }
         DeletedGroup deletedGroup = group.isEmpty() ? null : entry.trash().findGroup(group.get());
         return removeImportedSeries(entry, deletedGroup, imported, pushedAtNanos, true) || hadNewer;

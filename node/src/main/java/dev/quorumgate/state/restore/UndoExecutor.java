@@ -62,7 +62,8 @@ public final class UndoExecutor {
             return RestoreLoop.skippedOutcome(key, "it was pushed again after its deletion");
         }
         boolean wasStored = deleted.undoState().runLocation() == DeletedGroup.RunLocation.STORED;
-        RestoreChunk chunk = wasStored ? selectNextChunk(deleted, current) : new RestoreChunk(List.of(), GroupFamilies.empty());
+        RestoreChunk chunk =
+                wasStored ? selectNextChunk(deleted, current) : new RestoreChunk(List.of(), GroupFamilies.empty());
         if (wasStored || current.wasPushed()) {
             RestorableGroup restorable =
                     RestorableGroup.of(RestorableGroup.Source.DELETED_GROUP, deleted, chunk.families());
@@ -103,9 +104,10 @@ public final class UndoExecutor {
         if (refusal != null) {
             return refusal.toOutcome(0);
         }
-        long seriesCount = chunk.families().stream().mapToLong(GroupFamily::metricCount).sum();
-        Outcome outcome =
-                new Outcome.SeriesChanged(command.deletionId(), seriesCount - merge.replacedSeriesCount(), merge.replacedSeriesCount());
+        long seriesCount =
+                chunk.families().stream().mapToLong(GroupFamily::metricCount).sum();
+        Outcome outcome = new Outcome.SeriesChanged(
+                command.deletionId(), seriesCount - merge.replacedSeriesCount(), merge.replacedSeriesCount());
         if (chunk.remaining().size() == 0) {
             entry.trash().remove(deleted);
             return outcome;

@@ -20,7 +20,8 @@ import java.util.OptionalDouble;
  * @param labels selects the series to compare
  * @param text the human-readable condition, with the threshold as the operator wrote it
  */
-public record FailureCondition(String metric, GroupSelector labels, Comparison comparison, double threshold, String text) {
+public record FailureCondition(
+        String metric, GroupSelector labels, Comparison comparison, double threshold, String text) {
     /** A comparison operator. As in PromQL, only {@code !=} is true for NaN. */
     public enum Comparison {
         EQUAL("=="),

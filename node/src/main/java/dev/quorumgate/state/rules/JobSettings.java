@@ -67,8 +67,7 @@ public record JobSettings(
 
     public long hash() {
         long hash = Hash64.mix(
-                failAfter.orElse(0),
-                schedule.map(spec -> spec.interval().toNanos() + spec.zone() + " " + spec.cron()));
+                failAfter.orElse(0), schedule.map(spec -> spec.interval().toNanos() + spec.zone() + " " + spec.cron()));
         hash = Hash64.mix(
                 Hash64.mix(hash, grace.orElse(Duration.ZERO).toNanos()),
                 maxDuration.orElse(Duration.ZERO).toNanos());

@@ -29,7 +29,8 @@ public record LastValueMetrics(List<String> patterns, boolean isDefault) {
 
     public boolean matches(String name) {
         return patterns.stream()
-                .anyMatch(pattern -> pattern.contains("*") ? Aggregation.matchesPattern(pattern, name) : pattern.equals(name));
+                .anyMatch(pattern ->
+                        pattern.contains("*") ? Aggregation.matchesPattern(pattern, name) : pattern.equals(name));
     }
 
     /**
@@ -39,7 +40,9 @@ public record LastValueMetrics(List<String> patterns, boolean isDefault) {
      */
     public boolean isAccidentalMatch(String name, boolean wholeWords) {
         return isDefault
-                && HOST_METRIC_PREFIXES.stream().noneMatch(prefix -> name.startsWith(prefix) && (!wholeWords || endsAtWordBoundary(prefix, name)));
+                && HOST_METRIC_PREFIXES.stream()
+                        .noneMatch(
+                                prefix -> name.startsWith(prefix) && (!wholeWords || endsAtWordBoundary(prefix, name)));
     }
 
     private static boolean endsAtWordBoundary(String prefix, String name) {

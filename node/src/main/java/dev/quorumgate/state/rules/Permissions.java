@@ -109,7 +109,9 @@ public final class Permissions {
      * permitted groups.
      */
     public Optional<String> checkForAnyGroup(Permission permission) {
-        return grants.stream().anyMatch(grant -> grant.allows(permission)) ? Optional.empty() : formatDenial(permission, "");
+        return grants.stream().anyMatch(grant -> grant.allows(permission))
+                ? Optional.empty()
+                : formatDenial(permission, "");
     }
 
     private Optional<String> formatDenial(Permission permission, String scope) {

@@ -164,7 +164,9 @@ public final class Rules {
     }
 
     public Optional<Aggregation> aggregationOf(GroupingKey key, SelectorMatcher matcher) {
-        return hasAggregation ? findSetting(key, Rule::aggregation, matcher).filter(Aggregation::isEnabled) : Optional.empty();
+        return hasAggregation
+                ? findSetting(key, Rule::aggregation, matcher).filter(Aggregation::isEnabled)
+                : Optional.empty();
     }
 
     /**
@@ -172,7 +174,8 @@ public final class Rules {
      * because the other labels depend on the result.
      */
     public List<String> resourceLabelsOf(String job, SelectorMatcher matcher) {
-        return findSetting(GroupingKey.ofJob(job), Rule::resourceLabels, matcher).orElse(List.of());
+        return findSetting(GroupingKey.ofJob(job), Rule::resourceLabels, matcher)
+                .orElse(List.of());
     }
 
     public LastValueMetrics lastValueMetricsOf(GroupingKey key, SelectorMatcher matcher) {

@@ -44,6 +44,8 @@ public record JobRunCounterTable(SortedTree<String, JobRunCounters> byJob, long 
     }
 
     private static long settingsBytesOf(JobRunCounters counters) {
-        return counters.jobWideSettings().map(JobRunCounters.JobWideSettings::bytes).orElse(0L);
+        return counters.jobWideSettings()
+                .map(JobRunCounters.JobWideSettings::bytes)
+                .orElse(0L);
     }
 }

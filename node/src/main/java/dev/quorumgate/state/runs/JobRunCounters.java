@@ -18,8 +18,8 @@ import java.util.stream.Stream;
  * Counts a job's runs by result, across all its groups. The constants are part of the log format.
  *
  * @param counts the number of runs for each {@link Result}
- * @param pendingRuns the pending runs, which are counted at their deadline unless they report again. A counter can therefore
- *     increase without a log entry, and need not decrease later
+ * @param pendingRuns the pending runs, which are counted at their deadline unless they report again. A counter can
+ *     therefore increase without a log entry, and need not decrease later
  * @param longestSeconds the approximate longest recent run duration plus one, or 0 if unknown
  * @param failedAtNanos the last time a run was counted as failed or unfinished
  * @param hasPinged true if the job has sent a ping, after which only pings are counted
@@ -70,7 +70,9 @@ public record JobRunCounters(
         public long bytes() {
             return OVERHEAD_BYTES
                     + 2L * key.encoded().length
-                    + settings.schedule().map(schedule -> schedule.cron().length()).orElse(0);
+                    + settings.schedule()
+                            .map(schedule -> schedule.cron().length())
+                            .orElse(0);
         }
     }
 
@@ -97,8 +99,9 @@ public record JobRunCounters(
             }
         }
         return hasDue
-                ? next.withPendingRuns(
-                        pendingRuns.stream().filter(run -> run.dueNanos >= nowNanos).toList())
+                ? next.withPendingRuns(pendingRuns.stream()
+                        .filter(run -> run.dueNanos >= nowNanos)
+                        .toList())
                 : this;
     }
 
@@ -127,11 +130,15 @@ public record JobRunCounters(
         if (rest.pendingRuns.size() >= PENDING_MAX) {
             return run.result == Result.UNFINISHED ? this : increment(run.result, run.dueNanos);
         }
-        return withPendingRuns(Stream.concat(rest.pendingRuns.stream(), Stream.of(run)).toList());
+        return withPendingRuns(
+                Stream.concat(rest.pendingRuns.stream(), Stream.of(run)).toList());
     }
 
     public JobRunCounters withoutPendingRun(long id) {
-        return isPending(id) ? withPendingRuns(pendingRuns.stream().filter(run -> run.id != id).toList()) : this;
+        return isPending(id)
+                ? withPendingRuns(
+                        pendingRuns.stream().filter(run -> run.id != id).toList())
+                : this;
     }
 
     private JobRunCounters withPendingRuns(List<PendingRun> next) {

@@ -60,7 +60,9 @@ public record PingHistory(List<Run> finishedRuns, List<Start> openStarts, String
     }
 
     private long countRunsAfter(Start start) {
-        return finishedRuns.stream().filter(run -> run.startOrEndNanos() > start.timeNanos).count();
+        return finishedRuns.stream()
+                .filter(run -> run.startOrEndNanos() > start.timeNanos)
+                .count();
     }
 
     /**
@@ -79,8 +81,8 @@ public record PingHistory(List<Run> finishedRuns, List<Start> openStarts, String
     /** Returns whether a start ping duplicates the start of an unfinished run. */
     public boolean isDuplicate(Start start) {
         return openStarts.stream()
-                .anyMatch(openStart ->
-                        openStart.id == start.id && (start.id != 0 || start.timeNanos - openStart.timeNanos < RETRY_NANOS));
+                .anyMatch(openStart -> openStart.id == start.id
+                        && (start.id != 0 || start.timeNanos - openStart.timeNanos < RETRY_NANOS));
     }
 
     /** Returns whether a ping that looks like a duplicate actually belongs to a new run that reuses the run ID. */
@@ -121,7 +123,8 @@ public record PingHistory(List<Run> finishedRuns, List<Start> openStarts, String
     }
 
     public PingHistory appendLog(String text) {
-        return new PingHistory(finishedRuns, openStarts, Utf16.lastChars(joinLines(log, text), OUTPUT_LENGTH_MAX), output);
+        return new PingHistory(
+                finishedRuns, openStarts, Utf16.lastChars(joinLines(log, text), OUTPUT_LENGTH_MAX), output);
     }
 
     /**
@@ -142,7 +145,10 @@ public record PingHistory(List<Run> finishedRuns, List<Start> openStarts, String
         }
         Run run = new Run(end.kind(), end.timeNanos(), startNanos, end.id(), end.value(), "", end.source(), host);
         return new PingHistory(
-                RunHistory.appendBounded(finishedRuns, run), stillOpen, "", run.isFailure() ? appendLog(text).log : output);
+                RunHistory.appendBounded(finishedRuns, run),
+                stillOpen,
+                "",
+                run.isFailure() ? appendLog(text).log : output);
     }
 
     private static String joinLines(String earlier, String later) {

@@ -17,8 +17,10 @@ public record PingSettings(JobSettings settings, String source, long sinceNanos,
     private static final int OVERHEAD_BYTES = 200;
 
     /** Returns the settings of a group after a ping. */
-    public static PingSettings applyPing(Optional<PingSettings> before, JobSettings sent, String source, long timeNanos) {
-        JobSettings next = before.map(previous -> previous.settings.combineWithLater(sent)).orElse(sent);
+    public static PingSettings applyPing(
+            Optional<PingSettings> before, JobSettings sent, String source, long timeNanos) {
+        JobSettings next =
+                before.map(previous -> previous.settings.combineWithLater(sent)).orElse(sent);
         return before.filter(previous -> previous.settings.equals(next))
                 .map(previous -> new PingSettings(previous.settings, previous.source, previous.sinceNanos, timeNanos))
                 .orElseGet(() -> new PingSettings(next, source, timeNanos, timeNanos));

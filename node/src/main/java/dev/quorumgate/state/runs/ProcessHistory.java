@@ -33,7 +33,8 @@ public record ProcessHistory(List<Run> runs) {
     public static long inactiveAtNanos(Run run) {
         return run.timeNanos()
                 + Math.max(
-                        INACTIVITY_NANOS_MIN, Math.min(INACTIVITY_NANOS_MAX, (run.timeNanos() - run.startOrEndNanos()) / 4 * 5));
+                        INACTIVITY_NANOS_MIN,
+                        Math.min(INACTIVITY_NANOS_MAX, (run.timeNanos() - run.startOrEndNanos()) / 4 * 5));
     }
 
     /** Returns whether a run's result is undecided, because a counter is too low but the process may still export. */
@@ -86,8 +87,8 @@ public record ProcessHistory(List<Run> runs) {
             if (!run.isFailure()
                     || nowNanos - run.timeNanos() > FAILURE_KEPT_NANOS
                     || candidates.stream()
-                            .anyMatch(
-                                    other -> other.host().equals(run.host()) && other.startOrEndNanos() > run.timeNanos())) {
+                            .anyMatch(other ->
+                                    other.host().equals(run.host()) && other.startOrEndNanos() > run.timeNanos())) {
                 return i;
             }
         }

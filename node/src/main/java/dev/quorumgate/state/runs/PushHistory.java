@@ -166,7 +166,8 @@ public final class PushHistory {
 
     /** Returns this history's contribution to the state hash. */
     public long hash(long ownerHash) {
-        long hash = Hash64.mix(Hash64.mix(Hash64.mix(ownerHash, firstPushSeconds), lastPushSeconds), hasRepeatedPush ? 1 : 0);
+        long hash = Hash64.mix(
+                Hash64.mix(Hash64.mix(ownerHash, firstPushSeconds), lastPushSeconds), hasRepeatedPush ? 1 : 0);
         for (int i = 0; i < gaps.length; i += LONGS_PER_GAP) {
             hash = Hash64.mix(Hash64.mix(hash, gaps[i]), gaps[i] + gaps[i + 1]);
         }
@@ -189,6 +190,7 @@ public final class PushHistory {
 
     @Override
     public String toString() {
-        return "pushes from " + firstPushSeconds + " to " + lastPushSeconds + (hasRepeatedPush ? ", repeated " : " ") + gaps();
+        return "pushes from " + firstPushSeconds + " to " + lastPushSeconds + (hasRepeatedPush ? ", repeated " : " ")
+                + gaps();
     }
 }

@@ -93,7 +93,9 @@ public final class RefusedGroups {
         return next.without(
                 oldest.isExpired(entry.refusal.timeNanos())
                         ? oldest.key
-                        : findOldest(findLargestPartition(findLargestPartition(entries, Entry::user), each -> each.key.job())).key);
+                        : findOldest(findLargestPartition(
+                                        findLargestPartition(entries, Entry::user), each -> each.key.job()))
+                                .key);
     }
 
     private static Entry findOldest(List<Entry> entries) {

@@ -63,8 +63,13 @@ public record RunHistory(
     public boolean isFailedOrUnfinished() {
         return pings.findRunInProgress().isPresent()
                 || pings.lastFinishedRun().filter(Run::isFailure).isPresent()
-                || lastPushFailure().filter(run -> run.kind() == Run.Kind.CONDITION_MET).isPresent()
-                || processes.lastDecidedRun(Long.MAX_VALUE).filter(Run::isFailure).isPresent();
+                || lastPushFailure()
+                        .filter(run -> run.kind() == Run.Kind.CONDITION_MET)
+                        .isPresent()
+                || processes
+                        .lastDecidedRun(Long.MAX_VALUE)
+                        .filter(Run::isFailure)
+                        .isPresent();
     }
 
     public RunHistory with(PingHistory next) {
@@ -111,18 +116,22 @@ public record RunHistory(
 
     /** Returns a copy with another push time recorded, in Unix seconds. */
     public RunHistory withPushTime(long time) {
-        PushHistory next =
-                pushTimes.map(old -> old.with(time, true, PushHistory.Retention.FULL)).orElseGet(() -> PushHistory.of(time));
+        PushHistory next = pushTimes
+                .map(old -> old.with(time, true, PushHistory.Retention.FULL))
+                .orElseGet(() -> PushHistory.of(time));
         return new RunHistory(pings, pushes, Optional.of(next), processes, warnings, pingSettings);
     }
 
     public RunHistory withoutPushTimes() {
-        return pushTimes.isEmpty() ? this : new RunHistory(pings, pushes, Optional.empty(), processes, warnings, pingSettings);
+        return pushTimes.isEmpty()
+                ? this
+                : new RunHistory(pings, pushes, Optional.empty(), processes, warnings, pingSettings);
     }
 
     static List<Run> appendBounded(List<Run> earlier, Run run) {
         return Stream.concat(
-                        earlier.stream().skip(earlier.size() < RUNS_MAX ? 0 : 1).map(Run::withoutDetails), Stream.of(run))
+                        earlier.stream().skip(earlier.size() < RUNS_MAX ? 0 : 1).map(Run::withoutDetails),
+                        Stream.of(run))
                 .toList();
     }
 
@@ -157,9 +166,14 @@ public record RunHistory(
         long hash = hash(pushTimes.map(history -> history.hash(pings.hash())).orElseGet(pings::hash), pushes);
         for (RecordedWarning recorded : warnings) {
             hash = Hash64.mix(
-                    Hash64.mix(hash, recorded.timeNanos), Hash64.of(recorded.warning.kind() + recorded.warning.subject()));
+                    Hash64.mix(hash, recorded.timeNanos),
+                    Hash64.of(recorded.warning.kind() + recorded.warning.subject()));
         }
-        return hash(pingSettings.isEmpty() ? hash : Hash64.mix(hash, pingSettings.get().hash()), processes.runs());
+        return hash(
+                pingSettings.isEmpty()
+                        ? hash
+                        : Hash64.mix(hash, pingSettings.get().hash()),
+                processes.runs());
     }
 
     static long hash(long seed, List<Run> runs) {

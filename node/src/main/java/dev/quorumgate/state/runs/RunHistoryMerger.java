@@ -24,7 +24,8 @@ public final class RunHistoryMerger {
                                 current.processes().runs(), earlier.processes().runs())),
                 isPushedSince || !current.warnings().isEmpty() ? current.warnings() : earlier.warnings(),
                 current.pingSettings()
-                        .map(settings -> earlier.pingSettings().map(settings::merge).orElse(settings))
+                        .map(settings ->
+                                earlier.pingSettings().map(settings::merge).orElse(settings))
                         .or(earlier::pingSettings));
     }
 
@@ -53,7 +54,9 @@ public final class RunHistoryMerger {
         }
         PushHistory joined = earlier.get().with(current.get().firstPushSeconds(), true, PushHistory.Retention.FULL);
         for (PushHistory.Gap gap : current.get().gaps()) {
-            joined = gap.end() > joined.lastPushSeconds() ? joined.with(gap.end(), true, PushHistory.Retention.FULL) : joined;
+            joined = gap.end() > joined.lastPushSeconds()
+                    ? joined.with(gap.end(), true, PushHistory.Retention.FULL)
+                    : joined;
         }
         return Optional.of(
                 current.get().lastPushSeconds() > joined.lastPushSeconds()

@@ -29,8 +29,9 @@ public final class LabelMatcher {
     static final int PROGRAM_SIZE_MAX = 1000;
 
     /**
-     * Maximum length of a pattern with all counted repetitions written out. Without a limit, {@code ((a{1000}){1000}){1000}}
-     * would take all memory before its size is known. The limit is high enough for a pattern that matches UUIDs.
+     * Maximum length of a pattern with all counted repetitions written out. Without a limit, {@code
+     * ((a{1000}){1000}){1000}} would take all memory before its size is known. The limit is high enough for a pattern
+     * that matches UUIDs.
      */
     private static final long EXPANDED_LENGTH_MAX = 500_000;
 
@@ -100,7 +101,10 @@ public final class LabelMatcher {
             throw new InvalidSelectorException("the label matcher has a lone surrogate, which is not a character");
         }
         return new LabelMatcher(
-                name, operator, value, operator.hasPattern() ? Optional.of(compilePattern(name, value)) : Optional.empty());
+                name,
+                operator,
+                value,
+                operator.hasPattern() ? Optional.of(compilePattern(name, value)) : Optional.empty());
     }
 
     public String name() {

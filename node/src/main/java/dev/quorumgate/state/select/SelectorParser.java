@@ -7,8 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses label matchers in the syntax of PromQL: <code>job="x"</code>, <code>zone!~"eu-.*"</code>, separated by commas, with or
- * without braces. Strings are in double or single quotes with Go's escapes, or in backquotes.
+ * Parses label matchers in the syntax of PromQL: <code>job="x"</code>, <code>zone!~"eu-.*"</code>, separated by commas,
+ * with or without braces. Strings are in double or single quotes with Go's escapes, or in backquotes.
  */
 public final class SelectorParser {
     /** The name of the repeatable request parameter that contains matchers. */
@@ -113,7 +113,8 @@ public final class SelectorParser {
                     .lookingAt()) {
                 matchers.add(parser.parseMatcher());
             } else {
-                words.add((parser.isAtQuote() ? parser.parseQuotedString() : parser.parseUnquoted()).toLowerCase(Locale.ROOT));
+                words.add((parser.isAtQuote() ? parser.parseQuotedString() : parser.parseUnquoted())
+                        .toLowerCase(Locale.ROOT));
             }
         }
         words.removeIf(String::isEmpty);
@@ -195,7 +196,8 @@ public final class SelectorParser {
         }
         if (position < text.length() && text.charAt(position) == '{') {
             throw new InvalidParameterException(
-                    PARAMETER, formatError("only matchers: groups are selected by grouping labels, not by metric names"));
+                    PARAMETER,
+                    formatError("only matchers: groups are selected by grouping labels, not by metric names"));
         }
         return text.substring(start, position);
     }

@@ -85,7 +85,8 @@ public record KnownProcess(
             return export.resourceHash() == resource;
         }
         if (name != 0 && export.nameHash() != 0 && name != export.nameHash()) {
-            return attributes.size() != export.attributeHashes().size() && !hasConflictingAttribute(export.attributeHashes());
+            return attributes.size() != export.attributeHashes().size()
+                    && !hasConflictingAttribute(export.attributeHashes());
         }
         return !hasConflictingAttribute(export.attributeHashes())
                 || (export.has(Trait.CERTAIN) && Math.abs(export.timeNanos() - timeNanos) >= SIMULTANEOUS_NANOS);

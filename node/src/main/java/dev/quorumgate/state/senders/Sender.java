@@ -10,10 +10,11 @@ import java.util.Comparator;
  * @param partition the job's partition, from {@link Senders#partitionOf}
  * @param startNanos the streams' start time by the process's clock, or 0 if eviction needs no tombstone
  * @param seenNanos the timestamp of the log entry that contained the last export
- * @param mayHaveBeenEvicted true if the sender may have been evicted before, so a stream without a stored value may already
- *     have been counted
+ * @param mayHaveBeenEvicted true if the sender may have been evicted before, so a stream without a stored value may
+ *     already have been counted
  */
-public record Sender(long id, int partition, long startNanos, long seenNanos, boolean mayHaveBeenEvicted, StreamValues values) {
+public record Sender(
+        long id, int partition, long startNanos, long seenNanos, boolean mayHaveBeenEvicted, StreamValues values) {
     static final Comparator<Sender> OLDEST_FIRST =
             Comparator.comparingLong(Sender::seenNanos).thenComparingLong(Sender::id);
 

@@ -51,7 +51,9 @@ public record SenderTombstones(SortedTree<Integer, byte[]> pages, long bytes, lo
                 .putInt((int) (seenNanos / SECOND + 1))
                 .array();
         return new SenderTombstones(
-                pages.with(pageNumberOf(id), next), bytes + TOMBSTONE_BYTES, hash + Hash64.of(next, old.length, next.length));
+                pages.with(pageNumberOf(id), next),
+                bytes + TOMBSTONE_BYTES,
+                hash + Hash64.of(next, old.length, next.length));
     }
 
     /** Returns a copy with a page of tombstones loaded from storage. */

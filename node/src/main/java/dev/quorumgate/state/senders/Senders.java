@@ -29,7 +29,8 @@ public final class Senders {
     /** The inactivity after which a sender is evicted first, regardless of its partition. */
     private static final long INACTIVE_NANOS = Duration.ofHours(1).toNanos();
 
-    private static final Partition EMPTY_PARTITION = new Partition(SortedTree.empty(Sender.OLDEST_FIRST), 0, EvictionWatermarks.NONE);
+    private static final Partition EMPTY_PARTITION =
+            new Partition(SortedTree.empty(Sender.OLDEST_FIRST), 0, EvictionWatermarks.NONE);
 
     private final SortedTree<Long, Sender> byId;
     private final SortedTree<Integer, Partition> partitions;
@@ -131,7 +132,8 @@ public final class Senders {
     public Senders raiseWatermarks(int number, long startNanos, long seenNanos) {
         Partition partition = partitionAt(number);
         EvictionWatermarks next = new EvictionWatermarks(
-                Math.max(partition.watermarks.startNanos, startNanos), Math.max(partition.watermarks.seenNanos, seenNanos));
+                Math.max(partition.watermarks.startNanos, startNanos),
+                Math.max(partition.watermarks.seenNanos, seenNanos));
         return new Senders(
                 byId,
                 partitions.with(number, new Partition(partition.oldestFirst, partition.bytes, next)),

@@ -89,7 +89,8 @@ public final class StreamValues {
     /** Returns the value at a position below {@link #size}. */
     public byte[] valueAt(int position) {
         int valuesOffset = indexEntryOffset(size());
-        return Arrays.copyOfRange(packedBytes, valuesOffset + valueEndOffset(position - 1), valuesOffset + valueEndOffset(position));
+        return Arrays.copyOfRange(
+                packedBytes, valuesOffset + valueEndOffset(position - 1), valuesOffset + valueEndOffset(position));
     }
 
     private static int indexEntryOffset(int position) {

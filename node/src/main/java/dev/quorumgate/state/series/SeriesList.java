@@ -13,7 +13,8 @@ import java.util.List;
  * value. Not thread-safe.
  */
 final class SeriesList {
-    static final Comparator<byte[]> ORDER = (a, b) -> Arrays.equals(a, b) ? 0 : cursorAt(a).compareLabels(cursorAt(b));
+    static final Comparator<byte[]> ORDER =
+            (a, b) -> Arrays.equals(a, b) ? 0 : cursorAt(a).compareLabels(cursorAt(b));
 
     private static final byte[] NO_VALUE = {};
 

@@ -257,7 +257,8 @@ public final class SeriesTree {
                 position = 0;
             }
             MetricCursor labels = SeriesList.cursorAt(leaf.key(position));
-            return MetricFamily.Builder.encodeWithValue(labels, leaf.value(position++).fieldsForType(type));
+            return MetricFamily.Builder.encodeWithValue(
+                    labels, leaf.value(position++).fieldsForType(type));
         }
     }
 }

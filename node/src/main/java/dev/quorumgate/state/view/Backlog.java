@@ -49,7 +49,11 @@ public record Backlog(
      * @param nextKey the lowest key not yet visited
      */
     public record Deletion(
-            GroupSelector selector, List<GroupSelector> permitted, long seenSequence, GroupingKey nextKey, Result partialResult) {
+            GroupSelector selector,
+            List<GroupSelector> permitted,
+            long seenSequence,
+            GroupingKey nextKey,
+            Result partialResult) {
         public Deletion {
             permitted = List.copyOf(permitted);
         }
@@ -71,7 +75,8 @@ public record Backlog(
      * @param ruleIndex the index of the rule being counted
      * @param nextKey the lowest key not yet counted for that rule
      */
-    public record RuleChange(long id, Rules document, List<ActiveRules.Usage> usage, int ruleIndex, GroupingKey nextKey) {
+    public record RuleChange(
+            long id, Rules document, List<ActiveRules.Usage> usage, int ruleIndex, GroupingKey nextKey) {
         public RuleChange {
             usage = List.copyOf(usage);
         }

@@ -38,7 +38,9 @@ public record DeletedGroup(Group group, long deletion, long deletedAtNanos, Undo
      * @param jobWideSettings the job-wide settings stored by log format 8
      */
     public record UndoState(
-            RunLocation runLocation, Optional<RefusedGroups.Entry> refusal, Optional<JobRunCounters.JobWideSettings> jobWideSettings) {
+            RunLocation runLocation,
+            Optional<RefusedGroups.Entry> refusal,
+            Optional<JobRunCounters.JobWideSettings> jobWideSettings) {
         public static final UndoState NONE = new UndoState(RunLocation.STORED, Optional.empty(), Optional.empty());
 
         private long bytes() {

@@ -21,7 +21,9 @@ public record ExpiryClock(long startNanos, long nowNanos) {
     public static long maxTickNanos(Rules rules) {
         return Math.max(
                 TICK_NANOS_MIN,
-                Math.min(TICK_NANOS_MAX, rules.shortestExpiry().orElse(Duration.ZERO).toNanos() / 10));
+                Math.min(
+                        TICK_NANOS_MAX,
+                        rules.shortestExpiry().orElse(Duration.ZERO).toNanos() / 10));
     }
 
     /** Returns a clock that starts after all earlier clock values, because groups may still hold those values. */
@@ -47,8 +49,7 @@ public record ExpiryClock(long startNanos, long nowNanos) {
 
     /** Returns a lower bound for the time since the group was last renewed or expired. */
     long ageNanos(Group group, Rules rules) {
-        if (group.renewedNanos()
-                >= startNanos) { // The push may have arrived up to one tick later.
+        if (group.renewedNanos() >= startNanos) { // The push may have arrived up to one tick later.
             return nowNanos - group.renewedNanos() - maxTickNanos(rules);
         }
         if (group.isExpired()

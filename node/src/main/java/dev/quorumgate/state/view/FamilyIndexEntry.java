@@ -30,7 +30,8 @@ public final class FamilyIndexEntry {
      *     loading
      * @param groupsWithDuplicates the number of groups that have duplicates
      */
-    public record TypedGroups(MetricType type, long since, SortedTree<GroupingKey, Integer> byKey, int groupsWithDuplicates) {
+    public record TypedGroups(
+            MetricType type, long since, SortedTree<GroupingKey, Integer> byKey, int groupsWithDuplicates) {
         public static TypedGroups empty(MetricType type, long since) {
             return new TypedGroups(type, since, SortedTree.empty(Comparator.naturalOrder()), 0);
         }
@@ -38,11 +39,15 @@ public final class FamilyIndexEntry {
         TypedGroups with(GroupingKey key, int duplicates) {
             TreePath<GroupingKey, Integer> slot = byKey.findPath(key);
             return new TypedGroups(
-                    type, since, slot.withValue(duplicates), groupsWithDuplicates - oneIfPositive(slot.value()) + oneIfPositive(duplicates));
+                    type,
+                    since,
+                    slot.withValue(duplicates),
+                    groupsWithDuplicates - oneIfPositive(slot.value()) + oneIfPositive(duplicates));
         }
 
         TypedGroups without(GroupingKey key) {
-            return new TypedGroups(type, since, byKey.without(key), groupsWithDuplicates - oneIfPositive(byKey.get(key)));
+            return new TypedGroups(
+                    type, since, byKey.without(key), groupsWithDuplicates - oneIfPositive(byKey.get(key)));
         }
 
         private static int oneIfPositive(@Nullable Integer duplicates) {
@@ -114,13 +119,17 @@ public final class FamilyIndexEntry {
 
     private boolean canExposeAllTypes() {
         return groupsByType.size() == 1
-                || (groupsByType.size() == 2 && crossTypeDuplicates == 0 && groupsByType.get(0).type.isCompatibleWith(groupsByType.get(1).type));
+                || (groupsByType.size() == 2
+                        && crossTypeDuplicates == 0
+                        && groupsByType.get(0).type.isCompatibleWith(groupsByType.get(1).type));
     }
 
     /** Returns the metric type to expose, preferring a declared type to untyped. */
     public MetricType type() {
         MetricType first = groupsByType.get(0).type;
-        return first == MetricType.UNTYPED && groupsByType.size() > 1 && canExposeAllTypes() ? groupsByType.get(1).type : first;
+        return first == MetricType.UNTYPED && groupsByType.size() > 1 && canExposeAllTypes()
+                ? groupsByType.get(1).type
+                : first;
     }
 
     /** Returns whether families of this type are exposed under the name. */
@@ -143,7 +152,14 @@ public final class FamilyIndexEntry {
     public FamilyIndexEntry addCrossTypeDuplicates(int delta) {
         return delta == 0
                 ? this
-                : new FamilyIndexEntry(name, help, unit, groupsByType, crossTypeDuplicates + delta, nameCollisionCount, recentMetadata);
+                : new FamilyIndexEntry(
+                        name,
+                        help,
+                        unit,
+                        groupsByType,
+                        crossTypeDuplicates + delta,
+                        nameCollisionCount,
+                        recentMetadata);
     }
 
     /** Returns the sequence number of the command that stored the oldest type, which decides what is exposed. */
@@ -165,7 +181,9 @@ public final class FamilyIndexEntry {
     public long withheldCount() {
         long withheld = 0;
         for (TypedGroups typedGroups : groupsByType) {
-            withheld += isWithheld() || !exposes(typedGroups.type) ? typedGroups.byKey.size() : typedGroups.groupsWithDuplicates;
+            withheld += isWithheld() || !exposes(typedGroups.type)
+                    ? typedGroups.byKey.size()
+                    : typedGroups.groupsWithDuplicates;
         }
         return withheld;
     }
@@ -252,7 +270,8 @@ public final class FamilyIndexEntry {
             next.add(TypedGroups.empty(metadata.type(), sequence));
         }
         next.set(position, next.get(position).with(key, duplicates));
-        return new FamilyIndexEntry(name, help, unit, List.copyOf(next), crossTypeDuplicates, nameCollisionCount, metadata);
+        return new FamilyIndexEntry(
+                name, help, unit, List.copyOf(next), crossTypeDuplicates, nameCollisionCount, metadata);
     }
 
     /** Returns a copy with the group removed from the groups of the given type. */
@@ -265,14 +284,16 @@ public final class FamilyIndexEntry {
         } else {
             next.set(position, rest);
         }
-        return new FamilyIndexEntry(name, help, unit, List.copyOf(next), crossTypeDuplicates, nameCollisionCount, recentMetadata);
+        return new FamilyIndexEntry(
+                name, help, unit, List.copyOf(next), crossTypeDuplicates, nameCollisionCount, recentMetadata);
     }
 
     /** Returns a copy with the HELP text and unit of a push, if it has them. */
     public FamilyIndexEntry withHelpAndUnit(FamilyMetadata pushed) {
         Optional<String> newHelp = pushedOrStored(help, pushed.help());
         Optional<String> newUnit = pushedOrStored(unit, pushed.unit());
-        return new FamilyIndexEntry(name, newHelp, newUnit, groupsByType, crossTypeDuplicates, nameCollisionCount, pushed);
+        return new FamilyIndexEntry(
+                name, newHelp, newUnit, groupsByType, crossTypeDuplicates, nameCollisionCount, pushed);
     }
 
     /**

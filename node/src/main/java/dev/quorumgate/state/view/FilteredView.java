@@ -18,7 +18,8 @@ final class FilteredView {
         long series = 0;
         for (Leaf<GroupingKey, Group> leaf : groups) {
             for (int i = 0; i < leaf.size(); i++) {
-                series += TimeFamilies.SERIES_PER_GROUP + leaf.value(i).families().seriesCount();
+                series +=
+                        TimeFamilies.SERIES_PER_GROUP + leaf.value(i).families().seriesCount();
             }
         }
         History history = view.history()

@@ -89,7 +89,9 @@ public record Group(
 
     /** Returns the family with this name, which may be one of {@link TimeFamilies}; null if the group has none. */
     public @Nullable GroupFamily family(String name) {
-        return TimeFamilies.isReservedName(name) ? new GroupFamily(metrics(name), createdSequence, 0, 0) : families.get(name);
+        return TimeFamilies.isReservedName(name)
+                ? new GroupFamily(metrics(name), createdSequence, 0, 0)
+                : families.get(name);
     }
 
     /** Returns the metrics of the named family, which must exist in this group. */
@@ -124,7 +126,8 @@ public record Group(
 
     /** Returns when the last run ended, with a push or a ping, in Unix nanoseconds; 0 for never. */
     public long lastRunNanos() {
-        long last = Math.max(runIntervals.lastNanos(), pushTimeNanos == runIntervals.emptyPushNanos() ? 0 : pushTimeNanos);
+        long last =
+                Math.max(runIntervals.lastNanos(), pushTimeNanos == runIntervals.emptyPushNanos() ? 0 : pushTimeNanos);
         List<Run> pings = runs.pings().finishedRuns();
         return pings.isEmpty()
                 ? last

@@ -38,7 +38,9 @@ public abstract sealed class GroupFamilies permits PackedFamilies, FamilyTree {
      */
     abstract @Nullable MetricFamily metrics(String name);
 
-    /** Returns a copy without the names in {@code removed}, and with the families in {@code written}, which are sorted. */
+    /**
+     * Returns a copy without the names in {@code removed}, and with the families in {@code written}, which are sorted.
+     */
     public abstract GroupFamilies with(List<GroupFamily> written, List<String> removed);
 
     /** Returns a value that changes whenever the named family's metrics change. See {@link Group#fingerprint}. */

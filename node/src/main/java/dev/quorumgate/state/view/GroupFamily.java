@@ -108,8 +108,8 @@ public final class GroupFamily {
     }
 
     /**
-     * Returns the sparse index of series offsets built by {@link SeriesFinder#buildSparseIndex}. The caller must not modify
-     * the array.
+     * Returns the sparse index of series offsets built by {@link SeriesFinder#buildSparseIndex}. The caller must not
+     * modify the array.
      */
     int[] sparseIndex() {
         return sparseIndex;

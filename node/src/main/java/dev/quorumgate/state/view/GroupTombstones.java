@@ -94,7 +94,9 @@ public record GroupTombstones(
         boolean isValuable = candidate == null
                 || candidate.runs().isFailedOrUnfinished()
                 || candidate.runs().pingSettings().isPresent();
-        return bytes > (isValuable ? BYTES_MAX : Math.min(BYTES_MAX, Math.max(BYTES_MIN, budgetBytes))) ? candidate : null;
+        return bytes > (isValuable ? BYTES_MAX : Math.min(BYTES_MAX, Math.max(BYTES_MIN, budgetBytes)))
+                ? candidate
+                : null;
     }
 
     private static long bytesOf(Group group) {

@@ -102,7 +102,8 @@ public final class History {
 
     /** Returns the quota currently used by the trash, the senders and the idempotency keys. */
     public TableQuota usedQuota() {
-        return new TableQuota(trash.bytes(), senders.bytes(), idempotencyKeys.byId().size());
+        return new TableQuota(
+                trash.bytes(), senders.bytes(), idempotencyKeys.byId().size());
     }
 
     /**
@@ -127,35 +128,52 @@ public final class History {
     }
 
     public History with(Trash next) {
-        return new History(jobs, jobsHash, next, idempotencyKeys, batches, imports, refusedGroups, senders, runCounters, tombstones);
+        return new History(
+                jobs,
+                jobsHash,
+                next,
+                idempotencyKeys,
+                batches,
+                imports,
+                refusedGroups,
+                senders,
+                runCounters,
+                tombstones);
     }
 
     public History with(IdempotencyKeys next) {
-        return new History(jobs, jobsHash, trash, next, batches, imports, refusedGroups, senders, runCounters, tombstones);
+        return new History(
+                jobs, jobsHash, trash, next, batches, imports, refusedGroups, senders, runCounters, tombstones);
     }
 
     public History with(AppliedBatches next) {
-        return new History(jobs, jobsHash, trash, idempotencyKeys, next, imports, refusedGroups, senders, runCounters, tombstones);
+        return new History(
+                jobs, jobsHash, trash, idempotencyKeys, next, imports, refusedGroups, senders, runCounters, tombstones);
     }
 
     public History with(ImportedKeys next) {
-        return new History(jobs, jobsHash, trash, idempotencyKeys, batches, next, refusedGroups, senders, runCounters, tombstones);
+        return new History(
+                jobs, jobsHash, trash, idempotencyKeys, batches, next, refusedGroups, senders, runCounters, tombstones);
     }
 
     public History with(RefusedGroups next) {
-        return new History(jobs, jobsHash, trash, idempotencyKeys, batches, imports, next, senders, runCounters, tombstones);
+        return new History(
+                jobs, jobsHash, trash, idempotencyKeys, batches, imports, next, senders, runCounters, tombstones);
     }
 
     public History with(Senders next) {
-        return new History(jobs, jobsHash, trash, idempotencyKeys, batches, imports, refusedGroups, next, runCounters, tombstones);
+        return new History(
+                jobs, jobsHash, trash, idempotencyKeys, batches, imports, refusedGroups, next, runCounters, tombstones);
     }
 
     public History with(JobRunCounterTable next) {
-        return new History(jobs, jobsHash, trash, idempotencyKeys, batches, imports, refusedGroups, senders, next, tombstones);
+        return new History(
+                jobs, jobsHash, trash, idempotencyKeys, batches, imports, refusedGroups, senders, next, tombstones);
     }
 
     public History with(GroupTombstones next) {
-        return new History(jobs, jobsHash, trash, idempotencyKeys, batches, imports, refusedGroups, senders, runCounters, next);
+        return new History(
+                jobs, jobsHash, trash, idempotencyKeys, batches, imports, refusedGroups, senders, runCounters, next);
     }
 
     public History withJob(String job, PushHistory pushes) {
@@ -174,7 +192,16 @@ public final class History {
 
     public History withoutJob(String job) {
         return new History(
-                jobs.without(job), hashWithoutJob(job), trash, idempotencyKeys, batches, imports, refusedGroups, senders, runCounters, tombstones);
+                jobs.without(job),
+                hashWithoutJob(job),
+                trash,
+                idempotencyKeys,
+                batches,
+                imports,
+                refusedGroups,
+                senders,
+                runCounters,
+                tombstones);
     }
 
     private long hashWithoutJob(String job) {

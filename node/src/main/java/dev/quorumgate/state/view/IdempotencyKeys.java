@@ -19,7 +19,9 @@ public final class IdempotencyKeys {
     public static final int KEYS_MAX = 200_000;
 
     public static final IdempotencyKeys EMPTY = new IdempotencyKeys(
-            SortedTree.empty(Comparator.naturalOrder()), SortedTree.empty(Comparator.comparingLong(AcceptedRequest::sequence)), 0);
+            SortedTree.empty(Comparator.naturalOrder()),
+            SortedTree.empty(Comparator.comparingLong(AcceptedRequest::sequence)),
+            0);
 
     /** An accepted request that carried an idempotency key. {@code fingerprint} is a hash of its metrics. */
     public record AcceptedRequest(UUID id, long fingerprint, long sequence, long timeNanos) {
@@ -37,7 +39,8 @@ public final class IdempotencyKeys {
     private final SortedTree<AcceptedRequest, Boolean> oldestFirst;
     private final long hash;
 
-    private IdempotencyKeys(SortedTree<UUID, AcceptedRequest> byId, SortedTree<AcceptedRequest, Boolean> oldestFirst, long hash) {
+    private IdempotencyKeys(
+            SortedTree<UUID, AcceptedRequest> byId, SortedTree<AcceptedRequest, Boolean> oldestFirst, long hash) {
         this.byId = byId;
         this.oldestFirst = oldestFirst;
         this.hash = hash;

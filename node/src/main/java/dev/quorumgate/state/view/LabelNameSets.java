@@ -152,7 +152,8 @@ public final class LabelNameSets {
      * Returns a lower bound for the next possible subset, or null if there is none. Keeps the longest usable prefix of
      * the matched names, and advances the name after it.
      */
-    private static @Nullable List<String> nextSearchKey(List<String> set, int found, List<String> names, int[] positions) {
+    private static @Nullable List<String> nextSearchKey(
+            List<String> set, int found, List<String> names, int[] positions) {
         if (positions[found] < names.size()) {
             return appendToPrefix(set, found, names.get(positions[found]));
         }

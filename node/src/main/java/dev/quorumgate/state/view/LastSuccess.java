@@ -45,7 +45,8 @@ public final class LastSuccess {
      */
     public static Group saveInRunHistory(Group group, String gaugeName) {
         return readSeconds(group, gaugeName)
-                .filter(unused -> !group.isExpired() && group.runs().lastPushFailure().isEmpty())
+                .filter(unused ->
+                        !group.isExpired() && group.runs().lastPushFailure().isEmpty())
                 .map(seconds -> group.toBuilder()
                         .runs(group.runs()
                                 .with(Run.ofPush(

@@ -36,7 +36,9 @@ final class MixedLabelJobs {
     private static int countAddedMismatches(GroupingKey key, SortedTree<GroupingKey, ?> others) {
         GroupingKey before = others.lowerKey(key);
         GroupingKey after = others.ceilingKey(key);
-        return countLabelNameMismatch(before, key) + countLabelNameMismatch(key, after) - countLabelNameMismatch(before, after);
+        return countLabelNameMismatch(before, key)
+                + countLabelNameMismatch(key, after)
+                - countLabelNameMismatch(before, after);
     }
 
     private static int countLabelNameMismatch(@Nullable GroupingKey a, @Nullable GroupingKey b) {

@@ -199,7 +199,10 @@ public final class PackedFamilies extends GroupFamilies {
             }
         }
         return new PackedFamilies(
-                Arrays.equals(newMetadata, metadata) ? metadata : internMetadata(newMetadata), out.array(), renewed, hash);
+                Arrays.equals(newMetadata, metadata) ? metadata : internMetadata(newMetadata),
+                out.array(),
+                renewed,
+                hash);
     }
 
     /**

@@ -30,7 +30,8 @@ public record Refusal(Outcome.Cause cause, String reason) {
         }
         return new Refusal(
                 Outcome.Cause.TOO_LARGE,
-                "the request needs so much work that it would delay all other pushes: " + describeCause(exceeded.kind()));
+                "the request needs so much work that it would delay all other pushes: "
+                        + describeCause(exceeded.kind()));
     }
 
     private static String describeCause(EntryWorkMeter.Kind kind) {

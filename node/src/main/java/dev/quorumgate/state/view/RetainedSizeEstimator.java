@@ -42,7 +42,9 @@ public final class RetainedSizeEstimator {
         SeriesTree after = newer == null ? null : newer.tree();
         if (before != null && after != null) {
             after.byLabels().visitDifferences(before.byLabels(), (labels, value, newValue) -> {
-                totalBytes += value == null ? 0 : SERIES_BYTES + value.fields().length + (newValue == null ? labels.length : 0);
+                totalBytes += value == null
+                        ? 0
+                        : SERIES_BYTES + value.fields().length + (newValue == null ? labels.length : 0);
             });
         } else if (old != null) {
             totalBytes += old.byteCount() + (before == null ? 0 : (long) SERIES_BYTES * before.size());

@@ -57,7 +57,8 @@ public final class SeriesFinder {
      */
     public boolean contains(MetricCursor wanted) {
         if (tree != null) {
-            work += EntryWorkMeter.BYTES_PER_UNIT * SeriesTree.workToSearch(1, wanted.valueStart() - wanted.labelsStart());
+            work += EntryWorkMeter.BYTES_PER_UNIT
+                    * SeriesTree.workToSearch(1, wanted.valueStart() - wanted.labelsStart());
             return tree.contains(wanted);
         }
         skipTowards(wanted);

@@ -42,8 +42,8 @@ public final class StateView {
      */
     public record Position(long appliedIndex, long sequence, long timeNanos, long stateHash) {
         /**
-         * Returns the hash that replicas compare. If two of them have different hashes at the same applied index, they have
-         * diverged. The sequence and the time are included, because later results depend on them.
+         * Returns the hash that replicas compare. If two of them have different hashes at the same applied index, they
+         * have diverged. The sequence and the time are included, because later results depend on them.
          */
         public long comparableHash() {
             return Hash64.mix(Hash64.mix(stateHash, sequence), timeNanos);
@@ -169,16 +169,19 @@ public final class StateView {
      * result.
      */
     public StateView filterByPermission(Permissions client, Permission permission) {
-        return client.isAllowedForAll(permission) ? this : FilteredView.of(this, key -> client.isAllowed(permission, key));
+        return client.isAllowedForAll(permission)
+                ? this
+                : FilteredView.of(this, key -> client.isAllowed(permission, key));
     }
 
     /**
-     * Returns whether {@link #filterByPermission} has removed groups from this view. If so, {@link #byName} contains keys that
-     * {@link #byKey} lacks.
+     * Returns whether {@link #filterByPermission} has removed groups from this view. If so, {@link #byName} contains
+     * keys that {@link #byKey} lacks.
      */
     public boolean isFiltered() {
         FamilyIndexEntry pushTimeEntry = byName.get(TimeFamilies.PUSH_TIME.name());
-        return pushTimeEntry != null && pushTimeEntry.groupsByType().get(0).byKey().size() > byKey.size();
+        return pushTimeEntry != null
+                && pushTimeEntry.groupsByType().get(0).byKey().size() > byKey.size();
     }
 
     /** Returns whether the job has a group. */
@@ -211,8 +214,8 @@ public final class StateView {
     }
 
     /**
-     * Returns a hash of everything that is stored for one group, or 0 if there is none. Nodes with the same data return the same
-     * hash.
+     * Returns a hash of everything that is stored for one group, or 0 if there is none. Nodes with the same data return
+     * the same hash.
      */
     public long groupDigest(GroupingKey key) {
         Group group = byKey.get(key);

@@ -110,7 +110,9 @@ public final class Trash {
     }
 
     private Trash withEntry(
-            DeletedGroup added, SortedTree<GroupingKey, DeletedGroup> groups, SortedTree<Long, DeletedGroup> seriesByDeletion) {
+            DeletedGroup added,
+            SortedTree<GroupingKey, DeletedGroup> groups,
+            SortedTree<Long, DeletedGroup> seriesByDeletion) {
         long addedBytes = added.bytes();
         return new Trash(
                 groups,

@@ -56,7 +56,8 @@ public final class BackupDirectory {
         this.directory = directory;
         this.owner = node + "-"
                 + HexFormat.of().formatHex(Sha256.of(dataDirectoryId.getBytes(StandardCharsets.UTF_8)), 0, 4);
-        this.fileNamePattern = Pattern.compile("(\\d{8}T\\d{6}Z)-" + Pattern.quote(owner) + "-(\\d{1,18})(-empty)?\\.qgb");
+        this.fileNamePattern =
+                Pattern.compile("(\\d{8}T\\d{6}Z)-" + Pattern.quote(owner) + "-(\\d{1,18})(-empty)?\\.qgb");
     }
 
     /** Returns the backups that this node's data directory owns, newest first. */
@@ -109,8 +110,8 @@ public final class BackupDirectory {
     /** Atomically renames the temporary backup file to its final name, and returns the new path. */
     public Path publish(Instant takenAt, boolean isEmpty) throws IOException {
         long serialNumber = list().stream().mapToLong(Entry::serialNumber).max().orElse(0) + 1;
-        Path file =
-                directory.resolve(TIMESTAMP_FORMAT.format(takenAt) + "-" + owner + "-" + serialNumber + (isEmpty ? "-empty" : "") + ".qgb");
+        Path file = directory.resolve(TIMESTAMP_FORMAT.format(takenAt) + "-" + owner + "-" + serialNumber
+                + (isEmpty ? "-empty" : "") + ".qgb");
         Files.move(partialFile(), file, StandardCopyOption.ATOMIC_MOVE);
         DurableFile.sync(directory);
         return file;

@@ -128,7 +128,8 @@ public final class BackupReader implements Closeable {
                 frameRecords = List.of();
                 nextIndex = 1;
             }
-            case HEADER, PART_NOT_SET -> throw frames.corruptFrameError("has a type that is not valid at this position");
+            case HEADER, PART_NOT_SET ->
+                throw frames.corruptFrameError("has a type that is not valid at this position");
         }
     }
 

@@ -35,8 +35,10 @@ public final class DiskReserveGuard extends FilterOutputStream {
     public static OutputStream wrapIfSameDisk(OutputStream out, Path directory, Path dataDirectory, long reserveBytes)
             throws IOException {
         FileStore disk = Files.getFileStore(dataDirectory);
-        boolean isShared = Files.getAttribute(directory, "unix:dev").equals(Files.getAttribute(dataDirectory, "unix:dev"))
-                || Math.abs(Files.getFileStore(directory).getUsableSpace() - disk.getUsableSpace()) < SAME_POOL_TOLERANCE_BYTES;
+        boolean isShared =
+                Files.getAttribute(directory, "unix:dev").equals(Files.getAttribute(dataDirectory, "unix:dev"))
+                        || Math.abs(Files.getFileStore(directory).getUsableSpace() - disk.getUsableSpace())
+                                < SAME_POOL_TOLERANCE_BYTES;
         return isShared ? new DiskReserveGuard(out, disk, 2 * reserveBytes) : out;
     }
 

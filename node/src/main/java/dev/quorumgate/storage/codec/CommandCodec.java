@@ -44,7 +44,8 @@ public final class CommandCodec {
     public static EncodedCommand encode(Command command, int uncompressedBytesMax) {
         dev.quorumgate.proto.log.Command uncompressed = command.accept(CommandEncoder.INSTANCE);
         int size = uncompressed.getSerializedSize();
-        dev.quorumgate.proto.log.Command compressed = size > uncompressedBytesMax ? PushCompression.compress(uncompressed) : uncompressed;
+        dev.quorumgate.proto.log.Command compressed =
+                size > uncompressedBytesMax ? PushCompression.compress(uncompressed) : uncompressed;
         return compressed.getSerializedSize() < size
                 ? new EncodedCommand(compressed.toByteString(), LogFormat.CHECKS, storesData(uncompressed), size)
                 : new EncodedCommand(uncompressed.toByteString(), formatOf(uncompressed), storesData(uncompressed), 0);
@@ -57,7 +58,8 @@ public final class CommandCodec {
      */
     public static byte[] encode(List<EncodedCommand> commands) {
         int format = commands.stream().mapToInt(EncodedCommand::format).max().orElse(LogFormat.FIRST);
-        int uncompressedBytes = commands.stream().mapToInt(EncodedCommand::uncompressedBytes).sum();
+        int uncompressedBytes =
+                commands.stream().mapToInt(EncodedCommand::uncompressedBytes).sum();
         int size = CodedOutputStream.computeUInt32Size(LogEntry.FORMAT_VERSION_FIELD_NUMBER, format)
                 + (uncompressedBytes == 0
                         ? 0
@@ -77,7 +79,8 @@ public final class CommandCodec {
     }
 
     /**
-     * Merges several batches into one log entry, which records each batch's ID. See {@link LogFormat#supportsMultiBatchEntries}.
+     * Merges several batches into one log entry, which records each batch's ID. See
+     * {@link LogFormat#supportsMultiBatchEntries}.
      */
     public static byte[] merge(List<Proposal> batches) {
         ByteString merged = ByteString.EMPTY;
@@ -214,9 +217,9 @@ public final class CommandCodec {
             return LogFormat.BOUNDED_WORK;
         }
         if (push.hasImported()) {
-return LogFormat.IMPORTS;
-}
-return push.hasLimits() ? LogFormat.LIMITS : LogFormat.FIRST;
+            return LogFormat.IMPORTS;
+        }
+        return push.hasLimits() ? LogFormat.LIMITS : LogFormat.FIRST;
     }
 
     /**
@@ -274,7 +277,8 @@ return push.hasLimits() ? LogFormat.LIMITS : LogFormat.FIRST;
 
     private static List<Batch.Origin> decodeOrigins(LogEntry entry, Optional<Proposal.Id> id) {
         if (entry.getOriginsCount() == 0) {
-            return id.map(proposalId -> List.of(createOrigin(proposalId.clientId(), proposalId.callId(), entry.getCommandsCount())))
+            return id.map(proposalId ->
+                            List.of(createOrigin(proposalId.clientId(), proposalId.callId(), entry.getCommandsCount())))
                     .orElse(List.of());
         }
         return entry.getOriginsList().stream()

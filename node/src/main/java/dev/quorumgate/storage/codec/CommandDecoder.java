@@ -179,7 +179,8 @@ final class CommandDecoder {
         }
         if (export.hasProcess()
                 && metrics.stream()
-                        .anyMatch(each -> each.pointKeys().size() != each.family().metricCount())) {
+                        .anyMatch(
+                                each -> each.pointKeys().size() != each.family().metricCount())) {
             throw unknownContentError("an export without the places of its points");
         }
         return new Command.Export(

@@ -175,7 +175,8 @@ final class CommandEncoder implements Command.Visitor<dev.quorumgate.proto.log.C
 
     @Override
     public dev.quorumgate.proto.log.Command visitSetRules(Command.SetRules change) {
-        dev.quorumgate.proto.log.Command.Builder encoded = newCommandBuilder().setSetRules(RulesCodec.encode(change.rules()));
+        dev.quorumgate.proto.log.Command.Builder encoded =
+                newCommandBuilder().setSetRules(RulesCodec.encode(change.rules()));
         change.ifVersion().ifPresent(encoded::setIfRulesVersion);
         return encoded.build();
     }
@@ -190,7 +191,9 @@ final class CommandEncoder implements Command.Visitor<dev.quorumgate.proto.log.C
 
     @Override
     public dev.quorumgate.proto.log.Command visitResume(Command.Resume resume) {
-        return newCommandBuilder().setResume(Resume.newBuilder().setId(resume.id())).build();
+        return newCommandBuilder()
+                .setResume(Resume.newBuilder().setId(resume.id()))
+                .build();
     }
 
     @Override
@@ -220,7 +223,8 @@ final class CommandEncoder implements Command.Visitor<dev.quorumgate.proto.log.C
                         .setAddsToTotals(times.addsToTotals()));
         push.imported()
                 .flatMap(Command.ImportMetadata::backupState)
-                .ifPresent(backupState -> encoded.getImportedBuilder().setSaved(GroupBackupStateCodec.encode(backupState)));
+                .ifPresent(backupState ->
+                        encoded.getImportedBuilder().setSaved(GroupBackupStateCodec.encode(backupState)));
         if (!push.limits().equals(StoreLimits.UNLIMITED)) {
             encoded.setLimits(encode(push.limits()));
         }

@@ -78,7 +78,9 @@ public final class GroupBackupStateCodec {
                 saved.getHasExports(),
                 saved.getRenamed(),
                 saved.getGone(),
-                Optional.of(saved.getStated()).filter(unused -> saved.hasStated()).map(GroupBackupStateCodec::decode),
+                Optional.of(saved.getStated())
+                        .filter(unused -> saved.hasStated())
+                        .map(GroupBackupStateCodec::decode),
                 Optional.of(saved.getSettingsOfJob())
                         .filter(unused -> saved.hasSettingsOfJob())
                         .map(GroupBackupStateCodec::decode),

@@ -119,7 +119,8 @@ public final class OutcomeCodec {
 
     private static Outcome decode(dev.quorumgate.proto.log.Outcome encoded) {
         if (encoded.hasRejectedBecause()) {
-            return new Outcome.Rejected(decodeCause(encoded), encoded.getRejectedBecause(), encoded.getRejectedPosition());
+            return new Outcome.Rejected(
+                    decodeCause(encoded), encoded.getRejectedBecause(), encoded.getRejectedPosition());
         }
         if (encoded.hasRefusedPoints()) {
             return new Outcome.Exported(
@@ -135,7 +136,9 @@ public final class OutcomeCodec {
         }
         if (encoded.hasUnfinished()) {
             return new Outcome.Unfinished(
-                    encoded.getUnfinished().getId(), encoded.getUnfinished().getKeysDone(), decodeAppliedOutcome(encoded));
+                    encoded.getUnfinished().getId(),
+                    encoded.getUnfinished().getKeysDone(),
+                    decodeAppliedOutcome(encoded));
         }
         if (encoded.getForgotten()) {
             return encoded.getDeferred() ? new Outcome.Deferred() : new Outcome.RetryTooLate();

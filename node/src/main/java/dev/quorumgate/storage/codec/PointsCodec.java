@@ -102,7 +102,8 @@ public final class PointsCodec {
         Set<ExportingProcess.Trait> traits = EnumSet.noneOf(ExportingProcess.Trait.class);
         process.getTraitsList().forEach(name -> traits.add(ExportingProcess.Trait.valueOf(name)));
         return new ExportingProcess(
-                new ExportingProcess.LookupKeys(process.getKeyByTime(), process.getPreviousKey(), process.getKeyByName()),
+                new ExportingProcess.LookupKeys(
+                        process.getKeyByTime(), process.getPreviousKey(), process.getKeyByName()),
                 process.getResource(),
                 process.getAttributesList(),
                 process.getName(),

@@ -75,7 +75,8 @@ public final class RulesCodec {
         rule.lastSuccess().ifPresent(encoded::setLastSuccess);
         rule.labels().ifPresent(labels -> {
             var labelsBuilder = encoded.getLabelsBuilder();
-            labels.forEach(label -> labelsBuilder.addLabelsBuilder().setName(label.name()).setValue(label.value()));
+            labels.forEach(label ->
+                    labelsBuilder.addLabelsBuilder().setName(label.name()).setValue(label.value()));
         });
         if (rule.hasLimits()) {
             encoded.setMaxGroups(rule.limits().groups())
@@ -119,7 +120,8 @@ public final class RulesCodec {
         if (usesGaugeMode(encoded, GaugeMode.LAST_RUN)) {
             return LogFormat.PROCESS_GAUGES;
         }
-        if (encoded.getRulesList().stream().anyMatch(rule -> rule.hasRunLabels()) || usesGaugeMode(encoded, GaugeMode.REPLACE)) {
+        if (encoded.getRulesList().stream().anyMatch(rule -> rule.hasRunLabels())
+                || usesGaugeMode(encoded, GaugeMode.REPLACE)) {
             return LogFormat.CHECKS;
         }
         if (encoded.getRulesList().stream().anyMatch(RulesCodec::needsFormat8)) {

@@ -65,9 +65,12 @@ public final class DataDirectory implements Closeable {
         long startNanos = System.nanoTime();
         Optional<DataDirectory> directory = openUnlessInUse(path);
         if (directory.isEmpty() && isLockHolderStopping(path)) {
-            progress.accept("waiting for process " + readLockHolderPid(path) + " to stop; it uses data directory '" + path + "'");
+            progress.accept("waiting for process " + readLockHolderPid(path) + " to stop; it uses data directory '"
+                    + path + "'");
         }
-        while (directory.isEmpty() && isLockHolderStopping(path) && System.nanoTime() - startNanos < timeout.toNanos()) {
+        while (directory.isEmpty()
+                && isLockHolderStopping(path)
+                && System.nanoTime() - startNanos < timeout.toNanos()) {
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             directory = openUnlessInUse(path);
         }
@@ -75,8 +78,8 @@ public final class DataDirectory implements Closeable {
     }
 
     /**
-     * Opens the directory like {@link #openAfterShutdown}, but returns empty and creates nothing if no node has ever opened
-     * it.
+     * Opens the directory like {@link #openAfterShutdown}, but returns empty and creates nothing if no node has ever
+     * opened it.
      */
     public static Optional<DataDirectory> openIfUsedBefore(Path path, Duration timeout)
             throws IOException, InterruptedException {
@@ -168,7 +171,8 @@ public final class DataDirectory implements Closeable {
     public static Optional<Identity> peekIdentity(Path path) {
         Path file = DataLayout.identityFile(path);
         try {
-            return Optional.of(NodeIdentityFile.parse(readProperties(file), file)).filter(Identity::hasCluster);
+            return Optional.of(NodeIdentityFile.parse(readProperties(file), file))
+                    .filter(Identity::hasCluster);
         } catch (IOException | UncheckedIOException e) {
             return Optional.empty(); // startup reports a corrupt file when it opens the directory
         }
@@ -247,7 +251,10 @@ public final class DataDirectory implements Closeable {
     public void recordMemberDirectoryId(String name, String incarnation) throws IOException {
         Map<String, String> directoryIds = new TreeMap<>(readMemberDirectoryIds());
         if (!incarnation.equals(directoryIds.put(name, incarnation))) {
-            writeProperties(DataLayout.membersFile(path), "The data folders that this node knows the other members by.", directoryIds);
+            writeProperties(
+                    DataLayout.membersFile(path),
+                    "The data folders that this node knows the other members by.",
+                    directoryIds);
         }
     }
 
@@ -301,7 +308,8 @@ public final class DataDirectory implements Closeable {
     private static void restrictToOwner(Path path) {
         try (Stream<Path> content = Files.list(path)) {
             if (Files.getPosixFilePermissions(path).equals(PosixFilePermissions.fromString("rwxr-xr-x"))
-                    && content.allMatch(each -> DataLayout.EXPECTED_ENTRIES.contains(String.valueOf(each.getFileName())))) {
+                    && content.allMatch(
+                            each -> DataLayout.EXPECTED_ENTRIES.contains(String.valueOf(each.getFileName())))) {
                 Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
             }
         } catch (IOException | UnsupportedOperationException e) {
@@ -340,8 +348,8 @@ public final class DataDirectory implements Closeable {
      * @param initialMembers the member list that the cluster was bootstrapped with, in canonical form; empty for a
      *     cluster that started as a single node, and for a node that joined later
      * @param hasParticipated true if the node has participated in the cluster with this directory
-     * @param hasRaftMetadata true if the Raft term and vote have been written to this directory, and must therefore be present.
-     *     Older versions omit this value
+     * @param hasRaftMetadata true if the Raft term and vote have been written to this directory, and must therefore be
+     *     present. Older versions omit this value
      * @param id the node's Raft peer ID
      * @param previousId the node's peer ID before an address change, kept until the node is added at its new address
      * @param removalReason when and by which node this member was removed; present only in {@code State.REMOVED}
@@ -381,7 +389,8 @@ public final class DataDirectory implements Closeable {
         }
 
         /** Creates the identity of one of a cluster's initial members. */
-        public Identity(String node, String clusterId, String incarnation, String initialMembers, boolean hasParticipated) {
+        public Identity(
+                String node, String clusterId, String incarnation, String initialMembers, boolean hasParticipated) {
             this(
                     node,
                     clusterId,
@@ -430,7 +439,8 @@ public final class DataDirectory implements Closeable {
 
         /** Returns a copy which records that the directory contains the Raft term and vote. */
         public Identity withRaftMetadata() {
-            return copy(clusterId, hasParticipated, true, origin, state, id, previousId, removalReason, announcedAddress);
+            return copy(
+                    clusterId, hasParticipated, true, origin, state, id, previousId, removalReason, announcedAddress);
         }
 
         /** Returns a copy which records that the node participates in the cluster as a member. */
@@ -448,7 +458,16 @@ public final class DataDirectory implements Closeable {
         }
 
         public Identity withClusterId(String newClusterId) {
-            return copy(newClusterId, hasParticipated, hasRaftMetadata, origin, state, id, previousId, removalReason, announcedAddress);
+            return copy(
+                    newClusterId,
+                    hasParticipated,
+                    hasRaftMetadata,
+                    origin,
+                    state,
+                    id,
+                    previousId,
+                    removalReason,
+                    announcedAddress);
         }
 
         /**
@@ -470,7 +489,15 @@ public final class DataDirectory implements Closeable {
 
         private Identity withAnnouncedAddress(String address) {
             return copy(
-                    clusterId, hasParticipated, hasRaftMetadata, origin, state, id, previousId, removalReason, Optional.of(address));
+                    clusterId,
+                    hasParticipated,
+                    hasRaftMetadata,
+                    origin,
+                    state,
+                    id,
+                    previousId,
+                    removalReason,
+                    Optional.of(address));
         }
 
         /** Returns a copy which records that the node was removed from the cluster. */
@@ -504,9 +531,18 @@ public final class DataDirectory implements Closeable {
             return state == State.JOINING;
         }
 
-        private Identity withMembership(Origin newOrigin, State newState, NodeId newId, Optional<NodeId> newPreviousId) {
+        private Identity withMembership(
+                Origin newOrigin, State newState, NodeId newId, Optional<NodeId> newPreviousId) {
             return copy(
-                    clusterId, hasParticipated, hasRaftMetadata, newOrigin, newState, newId, newPreviousId, removalReason, announcedAddress);
+                    clusterId,
+                    hasParticipated,
+                    hasRaftMetadata,
+                    newOrigin,
+                    newState,
+                    newId,
+                    newPreviousId,
+                    removalReason,
+                    announcedAddress);
         }
 
         /**

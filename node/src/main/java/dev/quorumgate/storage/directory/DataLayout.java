@@ -57,7 +57,8 @@ public final class DataLayout {
      */
     public static boolean hasNodeData(Path dataDirectory) {
         try {
-            return Files.exists(identityFile(dataDirectory)) || (Files.exists(raftDirectory(dataDirectory)) && !isLogEmpty(dataDirectory));
+            return Files.exists(identityFile(dataDirectory))
+                    || (Files.exists(raftDirectory(dataDirectory)) && !isLogEmpty(dataDirectory));
         } catch (IOException e) {
             return true; // startup reports the cause when it opens the directory
         }
@@ -74,7 +75,8 @@ public final class DataLayout {
                             + "' is a link to a directory that does not exist; mount the Raft log disk, or create that directory");
         }
         return Files.isDirectory(raftDirectory(dataDirectory))
-                && listFileNames(raftDirectory(dataDirectory), Set.of(LOST_AND_FOUND, RESTORING)).isEmpty();
+                && listFileNames(raftDirectory(dataDirectory), Set.of(LOST_AND_FOUND, RESTORING))
+                        .isEmpty();
     }
 
     /**
@@ -82,7 +84,9 @@ public final class DataLayout {
      * programs.
      */
     public static List<String> listDataFileNames(Path dataDirectory) throws IOException {
-        return listFileNames(dataDirectory, isLogEmpty(dataDirectory) ? Set.of(LOCK, LOST_AND_FOUND, RAFT) : Set.of(LOCK, LOST_AND_FOUND));
+        return listFileNames(
+                dataDirectory,
+                isLogEmpty(dataDirectory) ? Set.of(LOCK, LOST_AND_FOUND, RAFT) : Set.of(LOCK, LOST_AND_FOUND));
     }
 
     private static List<String> listFileNames(Path directory, Set<String> excluded) throws IOException {

@@ -48,7 +48,8 @@ final class NodeIdentityFile {
         return format.equals(INITIAL_MEMBER_FORMAT) ? base : parseFormat2Fields(base, properties, file);
     }
 
-    private static Identity parseFormat2Fields(Identity base, Map<String, String> properties, Path file) throws IOException {
+    private static Identity parseFormat2Fields(Identity base, Map<String, String> properties, Path file)
+            throws IOException {
         return new Identity(
                 base.node(),
                 base.clusterId(),

@@ -35,8 +35,9 @@ public record ServeCommandLine(List<String> flags) {
 
     /** Returns a copy without the named flags. */
     public ServeCommandLine withoutFlags(Set<String> names) {
-        return new ServeCommandLine(
-                flags.stream().filter(flag -> !names.contains(parseFlagName(flag))).toList());
+        return new ServeCommandLine(flags.stream()
+                .filter(flag -> !names.contains(parseFlagName(flag)))
+                .toList());
     }
 
     @Override

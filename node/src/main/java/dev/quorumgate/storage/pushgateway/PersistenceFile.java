@@ -155,14 +155,17 @@ public final class PersistenceFile implements Closeable {
             gob.readStruct(type, field -> {
                 switch (field.name()) {
                     case "Labels" ->
-                        gob.readMap(field.type(), map -> labels.add(new Label(readString(map.keyType()), readString(map.elementType()))));
+                        gob.readMap(
+                                field.type(),
+                                map -> labels.add(new Label(readString(map.keyType()), readString(map.elementType()))));
                     case "Metrics" -> gob.readMap(field.type(), this::readFamily);
                     default -> gob.skip(field.type());
                 }
             });
             // Prefer the time gauges, because scrapes exposed their values. Early Pushgateway versions lack them.
             long pushedAtNanos = removeTimeGauge(TimeFamilies.PUSH_TIME.name()).orElse(latestNanos);
-            long failedAtNanos = removeTimeGauge(TimeFamilies.FAILURE_TIME.name()).orElse(0L);
+            long failedAtNanos =
+                    removeTimeGauge(TimeFamilies.FAILURE_TIME.name()).orElse(0L);
             try {
                 return new PushgatewayGroup(
                         GroupingKey.of(labels), List.copyOf(families.values()), pushedAtNanos, failedAtNanos);

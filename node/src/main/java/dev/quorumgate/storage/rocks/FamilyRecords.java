@@ -44,7 +44,8 @@ final class FamilyRecords {
                 .byLabels()
                 .visitDifferences(
                         seriesTreeOf(before).byLabels(),
-                        (labels, old, current) -> out.put(StoreKeys.seriesKey(key, labels), current == null ? null : encodeSeries(current)));
+                        (labels, old, current) -> out.put(
+                                StoreKeys.seriesKey(key, labels), current == null ? null : encodeSeries(current)));
     }
 
     private static SeriesTree seriesTreeOf(@Nullable GroupFamily family) {

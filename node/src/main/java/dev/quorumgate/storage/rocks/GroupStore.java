@@ -63,7 +63,8 @@ public final class GroupStore implements Closeable {
             return new GroupStore(directory, clusterId, options, RocksDB.open(options, directory.toString()));
         } catch (RocksDBException e) {
             options.close();
-            throw CorruptStoreException.fromRocksDbError("cannot open the store in '" + directory + "': " + e.getMessage(), e);
+            throw CorruptStoreException.fromRocksDbError(
+                    "cannot open the store in '" + directory + "': " + e.getMessage(), e);
         }
     }
 

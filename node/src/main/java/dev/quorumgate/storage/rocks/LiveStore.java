@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A running node's write-behind database, from which snapshots are created. The database lags the state view by a few
  * seconds, which is safe because the Raft log contains everything since the last snapshot. A push therefore causes no
- * immediate database write, and repeated pushes to a group are coalesced. Not thread-safe, except for {@link #sizeBytes}.
+ * immediate database write, and repeated pushes to a group are coalesced. Not thread-safe, except for
+ * {@link #sizeBytes}.
  */
 public final class LiveStore {
     private final Path directory;

@@ -64,7 +64,10 @@ public final class ReadOnlyStore implements RecordCursor, Closeable {
             }
             MetaRecord meta = StoreRecords.decodeMeta(value);
             return new Metadata(
-                    meta.getClusterId(), meta.getFormatVersion(), meta.getAppliedTerm(), StoreRecords.decodePosition(meta));
+                    meta.getClusterId(),
+                    meta.getFormatVersion(),
+                    meta.getAppliedTerm(),
+                    StoreRecords.decodePosition(meta));
         } catch (RocksDBException e) {
             throw CorruptStoreException.fromReadError(name, e);
         } catch (InvalidProtocolBufferException | IllegalStateException e) {
@@ -86,7 +89,8 @@ public final class ReadOnlyStore implements RecordCursor, Closeable {
         }
         long actualIndex = readMetadata().position().appliedIndex();
         if (actualIndex != expectedIndex) {
-            throw new CorruptStoreException(name + " is damaged: it holds log index " + actualIndex + ", not " + expectedIndex);
+            throw new CorruptStoreException(
+                    name + " is damaged: it holds log index " + actualIndex + ", not " + expectedIndex);
         }
     }
 

@@ -104,8 +104,8 @@ public final class RewoundRecords implements RecordCursor {
             case StoreKeys.FORGOTTEN -> rewindWatermark(ForgottenRecord.parseFrom(oldValue));
             case StoreKeys.EXPORTER -> {
                 Sender sender = SenderRecords.decodeSender(StoreKeys.parseName(key), oldValue);
-                yield SenderRecords.encodeSender(
-                        ProcessTimestamps.mapClusterTimes(sender, nanos -> rewind.rewindRelativeTo(nanos, sender.seenNanos())));
+                yield SenderRecords.encodeSender(ProcessTimestamps.mapClusterTimes(
+                        sender, nanos -> rewind.rewindRelativeTo(nanos, sender.seenNanos())));
             }
             case StoreKeys.MARKS -> SenderTombstones.mapTimestamps(oldValue, rewind::rewindSeconds);
             case StoreKeys.LEDGER -> rewindRunCounters(LedgerRecord.parseFrom(oldValue).toBuilder());
@@ -121,7 +121,10 @@ public final class RewoundRecords implements RecordCursor {
                 meta.getClusterId(),
                 meta.getAppliedTerm(),
                 new StateView.Position(
-                        meta.getAppliedIndex(), meta.getSequence(), rewind.rewindNanos(meta.getTimeNanos()), stateHash));
+                        meta.getAppliedIndex(),
+                        meta.getSequence(),
+                        rewind.rewindNanos(meta.getTimeNanos()),
+                        stateHash));
     }
 
     private byte[] rewindGroup(GroupRecord.Builder group) throws IOException {
@@ -132,7 +135,8 @@ public final class RewoundRecords implements RecordCursor {
                     RunCounter.computeOpenRunId(key, rewind.rewindNanos(start.getTimeNanos()), start.getId()));
         }
         GroupRecord.Pace intervals = group.getPace();
-        if (intervals.getLastNanos() > rewind.actualTimeNanos() && intervals.getPauseSeconds() >= rewind.clockSkewSeconds()) {
+        if (intervals.getLastNanos() > rewind.actualTimeNanos()
+                && intervals.getPauseSeconds() >= rewind.clockSkewSeconds()) {
             group.getPaceBuilder().setPauseSeconds((int) (intervals.getPauseSeconds() - rewind.clockSkewSeconds()));
         }
         if (group.hasRemains()) {
@@ -140,8 +144,8 @@ public final class RewoundRecords implements RecordCursor {
             undoState.setLedger(
                     rewindMessage(LedgerRecord.parseFrom(undoState.getLedger())).toByteString());
             if (undoState.hasRefusal()) {
-                undoState.setRefusal(
-                        rewindMessage(RefusedRecord.parseFrom(undoState.getRefusal())).toByteString());
+                undoState.setRefusal(rewindMessage(RefusedRecord.parseFrom(undoState.getRefusal()))
+                        .toByteString());
             }
         }
         return rewindAndSerialize(group.build());
@@ -175,12 +179,13 @@ public final class RewoundRecords implements RecordCursor {
         if (StoreKeys.parseLabels(groupKey, key) != null) {
             SeriesRecord series = SeriesRecord.parseFrom(oldValue);
             return rewindAndSerialize(series.toBuilder()
-                    .setValue(ByteString.copyFrom(rewindSample(name, series.getValue().toByteArray())))
+                    .setValue(ByteString.copyFrom(
+                            rewindSample(name, series.getValue().toByteArray())))
                     .build());
         }
         FamilyRecord family = FamilyRecord.parseFrom(oldValue);
-        FamilyMetadata metadata =
-                new FamilyMetadata(name, StoreRecords.decodeMetricType(family.getType(), name), Optional.empty(), Optional.empty());
+        FamilyMetadata metadata = new FamilyMetadata(
+                name, StoreRecords.decodeMetricType(family.getType(), name), Optional.empty(), Optional.empty());
         MetricFamily.Builder builder = new MetricFamily.Builder();
         MetricCursor series = MetricFamily.ofCanonical(
                         metadata, family.getMetrics().toByteArray())
@@ -196,7 +201,8 @@ public final class RewoundRecords implements RecordCursor {
     private byte[] rewindSample(String name, byte[] oldValue) {
         Metric before = CumulativeToDelta.decodeValue(oldValue);
         Metric.Builder after = TotalTimestamps.mapTimestamps(before, rewind::rewindNanos);
-        long nanos = Math.min(rewind.clusterTimeNanos(), (long) (before.getGauge().getValue() * 1e9));
+        long nanos =
+                Math.min(rewind.clusterTimeNanos(), (long) (before.getGauge().getValue() * 1e9));
         if (RunFamilies.isRunFamily(name) && name.endsWith("_time_seconds") && rewind.rewindNanos(nanos) != nanos) {
             after.getGaugeBuilder().setValue(TimeFamilies.toSeconds(rewind.rewindNanos(nanos)));
         }
@@ -220,7 +226,8 @@ public final class RewoundRecords implements RecordCursor {
                     run.getStartNanos() <= rewind.actualTimeNanos() && run.getTimeNanos() > rewind.actualTimeNanos();
             return run.toBuilder()
                     .setTimeNanos(rewind.rewindNanos(run.getTimeNanos()))
-                    .setStartNanos(spansClockJump ? 0 : rewind.rewindRelativeTo(run.getStartNanos(), run.getTimeNanos()))
+                    .setStartNanos(
+                            spansClockJump ? 0 : rewind.rewindRelativeTo(run.getStartNanos(), run.getTimeNanos()))
                     .build();
         }
         Message.Builder builder = record.toBuilder();
@@ -233,7 +240,9 @@ public final class RewoundRecords implements RecordCursor {
             return list.stream().map(each -> rewindField(field, each)).toList();
         }
         if (fieldValue instanceof Long nanos && field.getName().endsWith("_nanos")) {
-            return EXPIRY_CLOCK_FIELDS.contains(field.getName()) ? rewind.rewindExpiryTime(nanos) : rewind.rewindNanos(nanos);
+            return EXPIRY_CLOCK_FIELDS.contains(field.getName())
+                    ? rewind.rewindExpiryTime(nanos)
+                    : rewind.rewindNanos(nanos);
         }
         // Messages from other .proto files are settings, whose nanosecond fields are durations.
         return fieldValue instanceof Message inner

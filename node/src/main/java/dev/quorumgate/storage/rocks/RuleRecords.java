@@ -69,7 +69,8 @@ final class RuleRecords {
                 .toByteArray();
     }
 
-    static IdempotencyKeys.AcceptedRequest decodeIdempotencyKey(String id, byte[] value) throws InvalidProtocolBufferException {
+    static IdempotencyKeys.AcceptedRequest decodeIdempotencyKey(String id, byte[] value)
+            throws InvalidProtocolBufferException {
         KeyRecord record = KeyRecord.parseFrom(value);
         return new IdempotencyKeys.AcceptedRequest(
                 UUID.fromString(id), record.getFingerprint(), record.getSequence(), record.getTimeNanos());

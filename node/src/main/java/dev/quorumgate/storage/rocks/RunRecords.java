@@ -101,7 +101,9 @@ final class RunRecords {
     static RunHistory decodeRunHistory(RunsRecord record) {
         return new RunHistory(
                 new PingHistory(
-                        record.getPingsList().stream().map(RunRecords::decodeRun).toList(),
+                        record.getPingsList().stream()
+                                .map(RunRecords::decodeRun)
+                                .toList(),
                         record.getOpenList().stream()
                                 .map(start ->
                                         new PingHistory.Start(start.getTimeNanos(), start.getId(), start.getHost()))
@@ -186,7 +188,8 @@ final class RunRecords {
     static GroupRecord.Remains encodeUndoState(DeletedGroup.UndoState undoState) {
         GroupRecord.Remains.Builder record = GroupRecord.Remains.newBuilder()
                 .setPlace(undoState.runLocation().name())
-                .setLedger(ByteString.copyFrom(encodeRunCounters(JobRunCounters.EMPTY.with(undoState.jobWideSettings()))));
+                .setLedger(
+                        ByteString.copyFrom(encodeRunCounters(JobRunCounters.EMPTY.with(undoState.jobWideSettings()))));
         undoState.refusal().ifPresent(entry -> record.setRefusal(ByteString.copyFrom(encodeRefusedPush(entry))));
         return record.build();
     }

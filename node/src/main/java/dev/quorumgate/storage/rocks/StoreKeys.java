@@ -29,10 +29,10 @@ final class StoreKeys {
     static final byte DELETED_SERIES = 11;
     static final byte REFUSED = 12;
     static final byte EXPORTER = 13; // OTLP senders
-static final byte FORGOTTEN = 14; // sender eviction watermarks
-static final byte MARKS = 15; // sender tombstones
-static final byte LEDGER = 16; // run counters
-static final byte GONE = 17; // group tombstones
+    static final byte FORGOTTEN = 14; // sender eviction watermarks
+    static final byte MARKS = 15; // sender tombstones
+    static final byte LEDGER = 16; // run counters
+    static final byte GONE = 17; // group tombstones
 
     /** Separates the family name from the labels in a series key. This byte never occurs in UTF-8. */
     private static final byte LABELS = (byte) 0xFF;
@@ -199,6 +199,7 @@ static final byte GONE = 17; // group tombstones
     }
 
     static String parseFamilyName(byte[] groupKey, byte[] key) {
-        return new String(key, groupKey.length, findFamilyNameEnd(groupKey, key) - groupKey.length, StandardCharsets.UTF_8);
+        return new String(
+                key, groupKey.length, findFamilyNameEnd(groupKey, key) - groupKey.length, StandardCharsets.UTF_8);
     }
 }

@@ -46,7 +46,8 @@ public final class StoreLoader {
      * @throws CorruptStoreException if the store is corrupt or belongs to another cluster
      * @throws NewerFormatException if the store has a newer format
      */
-    public static GroupStore.LoadedState load(String storeName, String clusterId, RecordCursor records) throws IOException {
+    public static GroupStore.LoadedState load(String storeName, String clusterId, RecordCursor records)
+            throws IOException {
         try {
             return new StoreLoader(storeName, clusterId, records).load();
         } catch (InvalidProtocolBufferException
@@ -64,11 +65,13 @@ public final class StoreLoader {
         }
         MetaRecord meta = parseAndValidateMeta(records.key(), records.value());
         return new GroupStore.LoadedState(
-                readRemainingRecords().build(StoreRecords.decodePosition(meta), meta.getLogFormat()), meta.getAppliedTerm());
+                readRemainingRecords().build(StoreRecords.decodePosition(meta), meta.getLogFormat()),
+                meta.getAppliedTerm());
     }
 
     /** Recomputes the state hash of deliberately modified records, and returns their log position with the new hash. */
-    public static StateView.Position recomputeStateHash(String storeName, String clusterId, RecordCursor records) throws IOException {
+    public static StateView.Position recomputeStateHash(String storeName, String clusterId, RecordCursor records)
+            throws IOException {
         StoreLoader loader = new StoreLoader(storeName, clusterId, records);
         loader.advance();
         MetaRecord meta = loader.parseAndValidateMeta(records.key(), records.value());
@@ -95,14 +98,16 @@ public final class StoreLoader {
      * @param tombstones the tombstones of groups that expired or deleted themselves, but are still expected to run
      * @param settingsByJob the job-wide settings stored by log format 8, by job name
      */
-    public record JobMetadata(String rules, List<Group> tombstones, Map<String, JobRunCounters.JobWideSettings> settingsByJob) {
+    public record JobMetadata(
+            String rules, List<Group> tombstones, Map<String, JobRunCounters.JobWideSettings> settingsByJob) {
         /**
          * Returns the selected group tombstones, plus an empty group for each selected job that has only its settings
          * left.
          */
         public List<Group> selectTombstones(Predicate<GroupingKey> isSelected, Set<String> storedJobs) {
-            List<Group> selected =
-                    tombstones.stream().filter(group -> isSelected.test(group.key())).toList();
+            List<Group> selected = tombstones.stream()
+                    .filter(group -> isSelected.test(group.key()))
+                    .toList();
             Set<String> jobs = new HashSet<>(storedJobs);
             selected.forEach(group -> jobs.add(group.key().job()));
             Stream<Group> placeholders = settingsByJob.values().stream()
@@ -117,8 +122,8 @@ public final class StoreLoader {
      * Streams the stored groups to the consumer without building a state view, and returns the remaining job data.
      * Throws the same exceptions as {@link #load}, but cannot verify the state hash.
      */
-    public static JobMetadata readGroups(String storeName, String clusterId, RecordCursor records, Consumer<Group> consumer)
-            throws IOException {
+    public static JobMetadata readGroups(
+            String storeName, String clusterId, RecordCursor records, Consumer<Group> consumer) throws IOException {
         try {
             return new StoreLoader(storeName, clusterId, records).readGroups(consumer);
         } catch (InvalidProtocolBufferException
@@ -149,7 +154,9 @@ public final class StoreLoader {
                 if (key[0] == StoreKeys.RULES) {
                     rules = RulesRecord.parseFrom(records.value()).getDocument().getText();
                 } else if (key[0] == StoreKeys.GONE) {
-                    Optional.of(readGroupTombstone()).filter(Group::isStillExpected).ifPresent(tombstones::add);
+                    Optional.of(readGroupTombstone())
+                            .filter(Group::isStillExpected)
+                            .ifPresent(tombstones::add);
                 } else if (key[0] == StoreKeys.LEDGER) {
                     RunRecords.decodeRunCounters(records.value())
                             .jobWideSettings()
@@ -163,7 +170,9 @@ public final class StoreLoader {
 
     private Group readGroupTombstone() throws IOException {
         return StoreRecords.decodeGroup(
-                StoreKeys.parseGroupingKey(records.key()), GroupRecord.parseFrom(records.value()), GroupFamilies.empty());
+                StoreKeys.parseGroupingKey(records.key()),
+                GroupRecord.parseFrom(records.value()),
+                GroupFamilies.empty());
     }
 
     private FamilyRecords readFamilies(byte[] groupKey) throws IOException {
@@ -213,7 +222,9 @@ public final class StoreLoader {
             switch (groupKey[0]) {
                 case StoreKeys.DELETED -> builder.addDeletedGroup(decodeDeletedGroup(key, record, families));
                 case StoreKeys.DELETED_SERIES -> builder.addDeletedSeries(decodeDeletedGroup(key, record, families));
-                default -> builder.addGroup(StoreRecords.decodeGroup(key, record, GroupFamilies.empty()), families.buildFamilies());
+                default ->
+                    builder.addGroup(
+                            StoreRecords.decodeGroup(key, record, GroupFamilies.empty()), families.buildFamilies());
             }
         }
     }
@@ -225,18 +236,23 @@ public final class StoreLoader {
                 group,
                 record.getDeletion(),
                 record.getDeletedAtNanos(),
-                record.hasRemains() ? RunRecords.decodeUndoState(key, record.getRemains()) : DeletedGroup.UndoState.NONE);
+                record.hasRemains()
+                        ? RunRecords.decodeUndoState(key, record.getRemains())
+                        : DeletedGroup.UndoState.NONE);
     }
 
     private void restoreAuxiliaryRecords(ViewBuilder builder) throws IOException {
         for (; hasRecord && !StoreKeys.hasFamilies(records.key()); advance()) {
             String id = StoreKeys.parseName(records.key());
             switch (records.key()[0]) {
-                case StoreKeys.JOB -> builder.addPushHistory(id, RunRecords.decodePushHistory(JobRecord.parseFrom(records.value())));
+                case StoreKeys.JOB ->
+                    builder.addPushHistory(id, RunRecords.decodePushHistory(JobRecord.parseFrom(records.value())));
                 case StoreKeys.REFUSED ->
-                    builder.addRefusedGroup(RunRecords.decodeRefusedPush(StoreKeys.parseGroupingKey(records.key()), records.value()));
+                    builder.addRefusedGroup(
+                            RunRecords.decodeRefusedPush(StoreKeys.parseGroupingKey(records.key()), records.value()));
                 case StoreKeys.RULES -> RuleRecords.restoreRules(records.value(), builder);
-                case StoreKeys.IDEMPOTENCY_KEY -> builder.addIdempotencyKey(RuleRecords.decodeIdempotencyKey(id, records.value()));
+                case StoreKeys.IDEMPOTENCY_KEY ->
+                    builder.addIdempotencyKey(RuleRecords.decodeIdempotencyKey(id, records.value()));
                 case StoreKeys.PROPOSER -> builder.addProposer(RuleRecords.decodeProposer(id, records.value()));
                 case StoreKeys.EXPORTER -> builder.addSender(SenderRecords.decodeSender(id, records.value()));
                 case StoreKeys.FORGOTTEN -> SenderRecords.restoreEvictionWatermark(id, records.value(), builder);

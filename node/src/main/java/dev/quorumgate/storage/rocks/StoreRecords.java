@@ -87,7 +87,8 @@ final class StoreRecords {
         return record.build().toByteArray();
     }
 
-    static void restoreMetricName(String name, byte[] value, ViewBuilder builder) throws InvalidProtocolBufferException {
+    static void restoreMetricName(String name, byte[] value, ViewBuilder builder)
+            throws InvalidProtocolBufferException {
         NameRecord record = NameRecord.parseFrom(value);
         List<ViewBuilder.StoredType> types = new ArrayList<>();
         for (HeldType storedType : record.getTypesList()) {

@@ -72,7 +72,8 @@ final class ViewWriter {
     private void writeNamesAndGroups(StateView before, StateView after) {
         after.byName().visitDifferences(before.byName(), (name, old, current) -> {
             if (old == null || current == null || current.differsInStoredFields(old)) {
-                putOrDelete(StoreKeys.metricNameKey(name), current == null ? null : StoreRecords.encodeMetricName(current));
+                putOrDelete(
+                        StoreKeys.metricNameKey(name), current == null ? null : StoreRecords.encodeMetricName(current));
             }
         });
         after.byKey().visitDifferences(before.byKey(), (group, old, current) -> {
@@ -88,35 +89,45 @@ final class ViewWriter {
                         before.jobs(),
                         (job, old, current) -> putOrDelete(
                                 StoreKeys.jobKey(job),
-                                current == null ? null : RunRecords.encodePushHistory(current).toByteArray()));
+                                current == null
+                                        ? null
+                                        : RunRecords.encodePushHistory(current).toByteArray()));
         after.refusedGroups()
                 .byKey()
                 .visitDifferences(
                         before.refusedGroups().byKey(),
-                        (group, old, current) ->
-                                putOrDelete(StoreKeys.refusedPushKey(group), current == null ? null : RunRecords.encodeRefusedPush(current)));
+                        (group, old, current) -> putOrDelete(
+                                StoreKeys.refusedPushKey(group),
+                                current == null ? null : RunRecords.encodeRefusedPush(current)));
         after.idempotencyKeys()
                 .byId()
                 .visitDifferences(
                         before.idempotencyKeys().byId(),
-                        (id, old, current) -> putOrDelete(StoreKeys.idempotencyKey(id), current == null ? null : RuleRecords.encodeIdempotencyKey(current)));
+                        (id, old, current) -> putOrDelete(
+                                StoreKeys.idempotencyKey(id),
+                                current == null ? null : RuleRecords.encodeIdempotencyKey(current)));
         after.batches()
                 .proposers()
                 .visitDifferences(
                         before.batches().proposers(),
-                        (id, old, current) -> putOrDelete(StoreKeys.proposerKey(id), current == null ? null : RuleRecords.encodeProposer(current)));
+                        (id, old, current) -> putOrDelete(
+                                StoreKeys.proposerKey(id),
+                                current == null ? null : RuleRecords.encodeProposer(current)));
         after.imports()
                 .byKeyHash()
                 .visitDifferences(
                         before.imports().byKeyHash(),
-                        (hash, old, current) ->
-                                putOrDelete(StoreKeys.importedGroupKey(hash), current == null ? null : StoreRecords.encodeImportedKey(current)));
+                        (hash, old, current) -> putOrDelete(
+                                StoreKeys.importedGroupKey(hash),
+                                current == null ? null : StoreRecords.encodeImportedKey(current)));
         after.trash()
                 .byKey()
                 .visitDifferences(
-                        before.trash().byKey(), (group, old, current) -> writeDeletedGroup(StoreKeys.deletedGroupKey(group), old, current));
+                        before.trash().byKey(),
+                        (group, old, current) -> writeDeletedGroup(StoreKeys.deletedGroupKey(group), old, current));
         after.trash().series().visitDifferences(before.trash().series(), (id, old, current) -> {
-            GroupingKey group = Objects.requireNonNull(current == null ? old : current).key();
+            GroupingKey group =
+                    Objects.requireNonNull(current == null ? old : current).key();
             writeDeletedGroup(StoreKeys.deletedSeriesKey(id, group), old, current);
         });
     }
@@ -126,28 +137,35 @@ final class ViewWriter {
                 .byJob()
                 .visitDifferences(
                         before.runCounters().byJob(),
-                        (job, old, current) -> putOrDelete(StoreKeys.runCountersKey(job), current == null ? null : RunRecords.encodeRunCounters(current)));
+                        (job, old, current) -> putOrDelete(
+                                StoreKeys.runCountersKey(job),
+                                current == null ? null : RunRecords.encodeRunCounters(current)));
         after.tombstones()
                 .byKey()
                 .visitDifferences(
                         before.tombstones().byKey(),
-                        (group, old, current) -> putOrDelete(StoreKeys.groupTombstoneKey(group), current == null ? null : StoreRecords.encodeGroup(current)));
+                        (group, old, current) -> putOrDelete(
+                                StoreKeys.groupTombstoneKey(group),
+                                current == null ? null : StoreRecords.encodeGroup(current)));
     }
 
     private void writeSenders(Senders before, Senders after) {
         after.tombstones()
                 .pages()
-                .visitDifferences(before.tombstones().pages(), (page, old, current) -> putOrDelete(StoreKeys.senderTombstonesKey(page), current));
+                .visitDifferences(
+                        before.tombstones().pages(),
+                        (page, old, current) -> putOrDelete(StoreKeys.senderTombstonesKey(page), current));
         after.byId()
                 .visitDifferences(
                         before.byId(),
-                        (id, old, current) ->
-                                putOrDelete(StoreKeys.senderKey(id), current == null ? null : SenderRecords.encodeSender(current)));
+                        (id, old, current) -> putOrDelete(
+                                StoreKeys.senderKey(id), current == null ? null : SenderRecords.encodeSender(current)));
         after.partitions()
                 .visitDifferences(
                         before.partitions(),
-                        (partition, old, current) ->
-                                putOrDelete(StoreKeys.evictionWatermarkKey(partition), current == null ? null : SenderRecords.encodeEvictionWatermark(current)));
+                        (partition, old, current) -> putOrDelete(
+                                StoreKeys.evictionWatermarkKey(partition),
+                                current == null ? null : SenderRecords.encodeEvictionWatermark(current)));
     }
 
     private void writeDeletedGroup(byte[] key, @Nullable DeletedGroup old, @Nullable DeletedGroup current) {
@@ -164,7 +182,8 @@ final class ViewWriter {
         familiesOf(after)
                 .visitDifferences(
                         familiesOf(before),
-                        (name, old, current) -> FamilyRecords.writeChanges(StoreKeys.familyKey(groupKey, name), old, current, this::putOrDelete));
+                        (name, old, current) -> FamilyRecords.writeChanges(
+                                StoreKeys.familyKey(groupKey, name), old, current, this::putOrDelete));
     }
 
     private static GroupFamilies familiesOf(@Nullable Group group) {

@@ -20,7 +20,8 @@ class CommandGroupsTest {
         assertThat(groups.stream()
                         .flatMap(String::lines)
                         .map(line -> line.strip().split(" ", 2)[0]))
-                .containsExactlyInAnyOrderElementsOf(Cli.buildCommandTree().getSubcommands().keySet());
+                .containsExactlyInAnyOrderElementsOf(
+                        Cli.buildCommandTree().getSubcommands().keySet());
     }
 
     @Test

@@ -20,7 +20,8 @@ class SubcommandFinderTest {
             --endpoints a:1 help member              | help --endpoints a:1 member
             """)
     void movesSubcommandNamesBeforeFlags(String arguments, String expected) {
-        assertThat(SubcommandFinder.moveCommandToFront(List.of(arguments.split(" ")))).containsExactly(expected.split(" "));
+        assertThat(SubcommandFinder.moveCommandToFront(List.of(arguments.split(" "))))
+                .containsExactly(expected.split(" "));
     }
 
     @ParameterizedTest
@@ -35,6 +36,7 @@ class SubcommandFinderTest {
                 "--endpoints"
             })
     void keepsArgumentOrderIfNoSubcommandFollowsFlags(String arguments) {
-        assertThat(SubcommandFinder.moveCommandToFront(List.of(arguments.split(" ")))).containsExactly(arguments.split(" "));
+        assertThat(SubcommandFinder.moveCommandToFront(List.of(arguments.split(" "))))
+                .containsExactly(arguments.split(" "));
     }
 }

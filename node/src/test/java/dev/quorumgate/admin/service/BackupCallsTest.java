@@ -70,11 +70,13 @@ class BackupCallsTest {
                         new AdminServiceGrpc.AdminServiceImplBase() {
                             @Override
                             public void saveBackup(SaveBackupRequest request, StreamObserver<BackupPart> observer) {
-                                executor.runLongStreaming(observer, (timeout, out) -> calls.streamBackup(request.getAllowStale(), out));
+                                executor.runLongStreaming(
+                                        observer, (timeout, out) -> calls.streamBackup(request.getAllowStale(), out));
                             }
                         },
                         new DefaultDeadlineInterceptor(
-                                Map.of(AdminServiceGrpc.getSaveBackupMethod().getFullMethodName(), DEFAULT_DEADLINE), scheduler)))
+                                Map.of(AdminServiceGrpc.getSaveBackupMethod().getFullMethodName(), DEFAULT_DEADLINE),
+                                scheduler)))
                 .build()
                 .start();
         channel = NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
@@ -135,7 +137,8 @@ class BackupCallsTest {
                 .satisfies(
                         failure -> assertThat(failure).isInstanceOf(FlowControlledStream.CallAbandonedException.class));
         source = (out, allowStale) -> out.write(1);
-        await().ignoreExceptions().until(() -> saveBackup(false).next().getBytes().size() == 1);
+        await().ignoreExceptions()
+                .until(() -> saveBackup(false).next().getBytes().size() == 1);
     }
 
     @Test
@@ -151,7 +154,8 @@ class BackupCallsTest {
                         failure -> assertThat(failure).isInstanceOf(FlowControlledStream.CallAbandonedException.class));
 
         source = (out, allowStale) -> out.write(1);
-        await().ignoreExceptions().until(() -> saveBackup(false).next().getBytes().size() == 1);
+        await().ignoreExceptions()
+                .until(() -> saveBackup(false).next().getBytes().size() == 1);
         assertThatThrownBy(() -> parts.forEachRemaining(part -> {}))
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,

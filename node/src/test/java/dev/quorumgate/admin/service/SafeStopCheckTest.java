@@ -80,7 +80,8 @@ class SafeStopCheckTest {
 
         assertThat(reply.getStop()).isEqualTo(expected);
         assertThat(reply.getAwayList())
-                .containsExactlyInAnyOrderElementsOf(splitNames(String.join(" ", unreachable, drained, queued, permitted)));
+                .containsExactlyInAnyOrderElementsOf(
+                        splitNames(String.join(" ", unreachable, drained, queued, permitted)));
         assertThat(reply.getStoppingList()).isEqualTo(splitNames(permitted));
         assertThat(stopState("n1")).isEqualTo(expected == Stop.SAFE ? StopState.PERMITTED : StopState.QUEUED);
     }
@@ -95,8 +96,12 @@ class SafeStopCheckTest {
         for (int seed = 0; seed < Integer.getInteger("seeds", 30); seed++) {
             createCluster(voters);
 
-            assertThat(interleaveStopRequests(splitNames(requesters), seed)).as("seed %d", seed).isBetween(1, allowed);
-            assertThat(interleaveStopRequests(splitNames(requesters), seed)).as("seed %d", seed).isEqualTo(allowed);
+            assertThat(interleaveStopRequests(splitNames(requesters), seed))
+                    .as("seed %d", seed)
+                    .isBetween(1, allowed);
+            assertThat(interleaveStopRequests(splitNames(requesters), seed))
+                    .as("seed %d", seed)
+                    .isEqualTo(allowed);
         }
     }
 
@@ -109,8 +114,12 @@ class SafeStopCheckTest {
         for (int seed = 0; seed < 30; seed++) {
             createCluster(3);
 
-            assertThat(interleaveStopRequests(splitNames("n1 n2 n3"), seed)).as("seed %d", seed).isOne();
-            assertThat(interleaveStopRequests(splitNames("n1 n2 n3"), seed)).as("seed %d", seed).isOne();
+            assertThat(interleaveStopRequests(splitNames("n1 n2 n3"), seed))
+                    .as("seed %d", seed)
+                    .isOne();
+            assertThat(interleaveStopRequests(splitNames("n1 n2 n3"), seed))
+                    .as("seed %d", seed)
+                    .isOne();
             for (String name : splitNames("n1 n2 n3")) {
                 StopState before = stopState(name);
                 callSetDrained(stopRequest(name).setAcceptNoMajority(true));
@@ -129,7 +138,8 @@ class SafeStopCheckTest {
         cluster.unreachable.add("n3");
 
         for (String name : splitNames("n1 n2 n1 n2")) {
-            assertThat(callSetDrained(stopRequest(name).setAcceptNoMajority(true).setAllowFullStop(true))
+            assertThat(callSetDrained(
+                                    stopRequest(name).setAcceptNoMajority(true).setAllowFullStop(true))
                             .getStop())
                     .isEqualTo(Stop.COSTS_MAJORITY);
         }
@@ -160,18 +170,21 @@ class SafeStopCheckTest {
         cluster.reportedLeader = "n2";
         isLeaderCheckSlow = true;
 
-        assertThat(callSetDrained(stopRequest("n1").setAcceptNoMajority(true)).getStop()).isEqualTo(Stop.COSTS_MAJORITY);
+        assertThat(callSetDrained(stopRequest("n1").setAcceptNoMajority(true)).getStop())
+                .isEqualTo(Stop.COSTS_MAJORITY);
     }
 
     @Test
     void queuedStopRequestExpiresAfterClientTimeout() throws Exception {
         createCluster(3);
         assertThat(requestStop("n3")).isEqualTo(Stop.SAFE);
-        assertThat(callSetDrained(stopRequest("n2").setWaitMillis(20)).getStop()).isEqualTo(Stop.COSTS_MAJORITY);
+        assertThat(callSetDrained(stopRequest("n2").setWaitMillis(20)).getStop())
+                .isEqualTo(Stop.COSTS_MAJORITY);
         await().until(() -> stopState("n2") == StopState.STAYING);
 
         assertThat(requestStop("n1")).isEqualTo(Stop.COSTS_MAJORITY);
-        assertThat(callSetDrained(stopRequest("n1").setForceClusterId(cluster.clusterId())).getStop())
+        assertThat(callSetDrained(stopRequest("n1").setForceClusterId(cluster.clusterId()))
+                        .getStop())
                 .isEqualTo(Stop.SAFE);
     }
 
@@ -180,7 +193,8 @@ class SafeStopCheckTest {
         createCluster(3);
         assertThat(requestStop("n3")).isEqualTo(Stop.SAFE);
 
-        assertThat(callSetDrained(stopRequest("n3").setDrained(false)).getWasDrained()).isTrue();
+        assertThat(callSetDrained(stopRequest("n3").setDrained(false)).getWasDrained())
+                .isTrue();
 
         assertThat(requestStop("n2")).isEqualTo(Stop.SAFE);
         assertThat(requestStop("n3")).isEqualTo(Stop.COSTS_MAJORITY);
@@ -198,7 +212,8 @@ class SafeStopCheckTest {
     void stopPermissionGrantedDuringOutageSurvivesRecovery() throws Exception {
         createCluster(3);
         cluster.unreachable.addAll(splitNames("n1 n2"));
-        assertThat(callSetDrained(stopRequest("n3").setAcceptNoMajority(true)).getStop()).isEqualTo(Stop.COSTS_NOTHING);
+        assertThat(callSetDrained(stopRequest("n3").setAcceptNoMajority(true)).getStop())
+                .isEqualTo(Stop.COSTS_NOTHING);
         cluster.unreachable.clear();
 
         assertThat(requestStop("n2")).isEqualTo(Stop.COSTS_MAJORITY);
@@ -209,7 +224,8 @@ class SafeStopCheckTest {
         createCluster(3);
         cluster.nonVoters.addAll(splitNames("n4 n5"));
 
-        assertThat(List.of(requestStop("n4"), requestStop("n3"), requestStop("n5"))).containsOnly(Stop.SAFE);
+        assertThat(List.of(requestStop("n4"), requestStop("n3"), requestStop("n5")))
+                .containsOnly(Stop.SAFE);
     }
 
     @Test
@@ -217,7 +233,8 @@ class SafeStopCheckTest {
         createCluster(1);
 
         assertThatThrownBy(() -> requestStop("n1")).hasMessageContaining("the last ready member");
-        assertThat(callSetDrained(stopRequest("n1").setForceClusterId(cluster.clusterId())).getStop())
+        assertThat(callSetDrained(stopRequest("n1").setForceClusterId(cluster.clusterId()))
+                        .getStop())
                 .isEqualTo(Stop.SAFE);
     }
 
@@ -295,7 +312,8 @@ class SafeStopCheckTest {
     private SetDrainedReply callSetDrained(SetDrainedRequest.Builder request) throws Exception {
         return Context.current()
                 .withDeadlineAfter(30, TimeUnit.SECONDS, scheduler)
-                .call(() -> new DrainCalls(new FollowerAdmin(request.getName())).setDrained(request.build(), CallDeadline.ofCurrentCall()));
+                .call(() -> new DrainCalls(new FollowerAdmin(request.getName()))
+                        .setDrained(request.build(), CallDeadline.ofCurrentCall()));
     }
 
     /** The fake cluster as seen from one follower. */
@@ -328,7 +346,9 @@ class SafeStopCheckTest {
 
         @Override
         public CompletableFuture<Member> findConfirmedLeader(Duration timeout) {
-            return isLeaderCheckSlow ? CompletableFuture.failedFuture(new TimeoutException()) : cluster.findConfirmedLeader(timeout);
+            return isLeaderCheckSlow
+                    ? CompletableFuture.failedFuture(new TimeoutException())
+                    : cluster.findConfirmedLeader(timeout);
         }
 
         @Override

@@ -42,7 +42,8 @@ class TzdataVersionsTest {
             server.get("/ping/job/b/instance/two?schedule=@daily&timezone=UTC");
             server.delete("/metrics/job/b/instance/one");
 
-            assertThat(TzdataVersions.collectScheduleZones(server.log.latestView())).containsExactly("America/Vancouver");
+            assertThat(TzdataVersions.collectScheduleZones(server.log.latestView()))
+                    .containsExactly("America/Vancouver");
         }
     }
 }

@@ -18,8 +18,8 @@ class BootstrapRestoreTest {
     void interruptedRestoreBlocksStartupUnlessRetried(@TempDir Path storage) throws Exception {
         Path leftover = Files.createDirectories(DataLayout.restoreWorkDirectory(storage));
         try (DataDirectory directory = DataDirectory.open(storage)) {
-            assertThatThrownBy(() ->
-                            BootstrapRestore.cleanUpInterruptedRestore(NodeConfigReader.read(List.of(), Map.of()), directory))
+            assertThatThrownBy(() -> BootstrapRestore.cleanUpInterruptedRestore(
+                            NodeConfigReader.read(List.of(), Map.of()), directory))
                     .hasMessageContaining("was interrupted; repeat it");
             assertThat(leftover).exists();
 

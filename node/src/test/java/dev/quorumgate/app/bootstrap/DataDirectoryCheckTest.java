@@ -48,9 +48,11 @@ class DataDirectoryCheckTest {
 
     @Test
     void assignsNewClusterIdAfterAbandonedBootstrap() throws Exception {
-        DataDirectory.Identity original = DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", MEMBERS));
+        DataDirectory.Identity original =
+                DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", MEMBERS));
 
-        DataDirectory.Identity reassigned = DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", OTHER_MEMBERS));
+        DataDirectory.Identity reassigned =
+                DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", OTHER_MEMBERS));
 
         assertThat(reassigned.clusterId()).isNotEqualTo(original.clusterId());
         assertThat(reassigned.incarnation()).isEqualTo(original.incarnation());
@@ -60,7 +62,8 @@ class DataDirectoryCheckTest {
     void acceptsRestoredDirectory() throws Exception {
         directory.writeIdentity(restoredIdentity());
 
-        assertThat(DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", MEMBERS))).isEqualTo(restoredIdentity());
+        assertThat(DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", MEMBERS)))
+                .isEqualTo(restoredIdentity());
     }
 
     @Test
@@ -104,8 +107,8 @@ class DataDirectoryCheckTest {
                 .hasMessageContaining("or empty the directory");
 
         unpackLegacyDataDirectory(); // its stored configuration has three members
-        directory.writeIdentity(
-                DataDirectory.Identity.forBootstrap("n1", RECORDED_CLUSTER, "i1", "").asActiveMember());
+        directory.writeIdentity(DataDirectory.Identity.forBootstrap("n1", RECORDED_CLUSTER, "i1", "")
+                .asActiveMember());
 
         assertThatThrownBy(() -> DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", MEMBERS)))
                 .hasMessageContaining("start it without --cluster.initial-members")
@@ -127,20 +130,23 @@ class DataDirectoryCheckTest {
     /** A changed address needs a new peer ID, because the Raft leader caches each ID's address permanently. */
     @Test
     void createsNewIdWhenJoiningNodeChangesAddress() throws Exception {
-        DataDirectory.Identity misconfigured = DataDirectoryCheck.loadOrCreateIdentity(directory, joiningConfig("wrong:9191"));
+        DataDirectory.Identity misconfigured =
+                DataDirectoryCheck.loadOrCreateIdentity(directory, joiningConfig("wrong:9191"));
 
         DataDirectory.Identity corrected = DataDirectoryCheck.loadOrCreateIdentity(directory, joiningConfig("h4:9191"));
 
         assertThat(corrected.id()).isNotEqualTo(misconfigured.id());
         assertThat(corrected.previousId()).isEmpty();
-        assertThat(DataDirectoryCheck.loadOrCreateIdentity(directory, joiningConfig("h4:9191"))).isEqualTo(corrected);
+        assertThat(DataDirectoryCheck.loadOrCreateIdentity(directory, joiningConfig("h4:9191")))
+                .isEqualTo(corrected);
     }
 
     @Test
     void acceptsLegacyDataDirectory() throws Exception {
         unpackLegacyDataDirectory();
 
-        DataDirectory.Identity identity = DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", RECORDED_MEMBERS));
+        DataDirectory.Identity identity =
+                DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", RECORDED_MEMBERS));
 
         assertThat(identity.clusterId()).isEqualTo(RECORDED_CLUSTER);
         assertThat(identity.hasParticipated()).isTrue();
@@ -157,7 +163,8 @@ class DataDirectoryCheckTest {
         unpackLegacyDataDirectory();
         WorkingCopy.deleteRecursively(path.resolve("raft/" + RECORDED_CLUSTER + deleted));
 
-        assertThatThrownBy(() -> DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", RECORDED_MEMBERS)))
+        assertThatThrownBy(
+                        () -> DataDirectoryCheck.loadOrCreateIdentity(directory, clusterConfig("n1", RECORDED_MEMBERS)))
                 .isInstanceOf(IOException.class)
                 .hasMessageStartingWith(
                         "data directory '" + path + "' of node 'n1' has been used before, but lacks 'raft/b8e19e6e")
@@ -167,16 +174,20 @@ class DataDirectoryCheckTest {
 
     @Test
     void keepsIdentityIfFirstStartupFailedBeforeRaftStarted() throws Exception {
-        NodeConfig.Cluster singleNode = NodeConfigReader.read(List.of(), Map.of()).cluster();
+        NodeConfig.Cluster singleNode =
+                NodeConfigReader.read(List.of(), Map.of()).cluster();
         DataDirectory.Identity first = DataDirectoryCheck.loadOrCreateIdentity(directory, singleNode);
 
-        assertThat(DataDirectoryCheck.loadOrCreateIdentity(directory, singleNode)).isEqualTo(first);
+        assertThat(DataDirectoryCheck.loadOrCreateIdentity(directory, singleNode))
+                .isEqualTo(first);
     }
 
     @Test
     void rejectsUsedSingleNodeDirectoryWithoutLog() throws Exception {
-        NodeConfig.Cluster singleNode = NodeConfigReader.read(List.of(), Map.of()).cluster();
-        directory.writeIdentity(DataDirectoryCheck.loadOrCreateIdentity(directory, singleNode).withRaftMetadata());
+        NodeConfig.Cluster singleNode =
+                NodeConfigReader.read(List.of(), Map.of()).cluster();
+        directory.writeIdentity(
+                DataDirectoryCheck.loadOrCreateIdentity(directory, singleNode).withRaftMetadata());
 
         assertThatThrownBy(() -> DataDirectoryCheck.loadOrCreateIdentity(directory, singleNode))
                 .hasMessageContaining("has been used before, but lacks 'raft/")

@@ -144,7 +144,8 @@ class PushgatewayTakeoverTest {
                 .mapToObj(i -> GobFiles.group("job" + i, 5, "m", "ü.x"))
                 .toArray(PushgatewayGroup[]::new);
 
-        PushgatewayTakeover.findPending(configWithFile(GobFiles.of(groups), "--limit.groups=1", "--limit.series-per-push=1"))
+        PushgatewayTakeover.findPending(
+                        configWithFile(GobFiles.of(groups), "--limit.groups=1", "--limit.series-per-push=1"))
                 .orElseThrow()
                 .run(log, log, progress::add);
 
@@ -178,7 +179,8 @@ class PushgatewayTakeoverTest {
 
     @Test
     void oversizedGroupErrorMentionsMaxBodySizeFlag() throws Exception {
-        NodeConfig config = configWithFile(GobFiles.of(GobFiles.group("a", 5, "m".repeat(2000))), "--push.max-body-size=1KiB");
+        NodeConfig config =
+                configWithFile(GobFiles.of(GobFiles.group("a", 5, "m".repeat(2000))), "--push.max-body-size=1KiB");
 
         assertThatIOException()
                 .isThrownBy(() -> PushgatewayTakeover.findPending(config))
@@ -209,7 +211,8 @@ class PushgatewayTakeoverTest {
     private NodeConfig configWithFile(byte[] file, String... flags) throws Exception {
         List<String> arguments = new ArrayList<>(List.of(flags));
         arguments.add("--persistence.file=" + Files.write(volume.resolve("pg.data"), file));
-        NodeConfig config = NodeConfigReader.read(arguments, Map.of("QUORUMGATE_DEFAULT_STORAGE_PATH", volume + "/none"));
+        NodeConfig config =
+                NodeConfigReader.read(arguments, Map.of("QUORUMGATE_DEFAULT_STORAGE_PATH", volume + "/none"));
         Files.createDirectories(config.storage());
         return config;
     }

@@ -85,7 +85,8 @@ class HeapSizerTest {
     void doesNotTrimBelowConfiguredHeapSize() {
         HeapSizer configuredSizer = new HeapSizer(512 << 20);
 
-        assertThat(Stream.generate(() -> configuredSizer.chooseOptions(0, 30 << 20, 512 << 20)).limit(500))
+        assertThat(Stream.generate(() -> configuredSizer.chooseOptions(0, 30 << 20, 512 << 20))
+                        .limit(500))
                 .doesNotContain(GcOptions.TRIM);
     }
 

@@ -30,7 +30,8 @@ class DuplicateWarningFilterTest {
     void logsEventWithDifferentMemberCauseLevelOrLogger() {
         passesFilter(RATIS, Level.WARN, REFUSED, 0);
 
-        assertThat(passesFilter(RATIS, Level.WARN, REFUSED.replace("n3", "n2"), 0)).isTrue();
+        assertThat(passesFilter(RATIS, Level.WARN, REFUSED.replace("n3", "n2"), 0))
+                .isTrue();
         assertThat(passesFilter(RATIS, Level.WARN, REFUSED.replace("refused", "reset"), 0))
                 .isTrue();
         assertThat(passesFilter(RATIS, Level.ERROR, REFUSED, 0)).isTrue();

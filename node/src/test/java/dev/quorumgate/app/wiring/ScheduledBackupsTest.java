@@ -53,7 +53,8 @@ class ScheduledBackupsTest {
         assertThat(backupDirectory("a").list())
                 .extracting(entry -> entry.takenAt().toString())
                 .containsExactly("2026-11-21T12:00:00Z", "2026-11-21T11:00:00Z");
-        assertThat(Files.getPosixFilePermissions(backupDirectory("a").list().get(0).file()))
+        assertThat(Files.getPosixFilePermissions(
+                        backupDirectory("a").list().get(0).file()))
                 .isEqualTo(PosixFilePermissions.fromString("rw-------"));
         assertThat(temp.resolve("last-backup")).hasContent("2026-11-21T12:00:00Z");
     }

@@ -26,7 +26,8 @@ class DiskSpaceMonitorTest {
     private boolean acceptsPushes = true;
 
     private final DiskSpaceMonitor monitor = new DiskSpaceMonitor(
-            () -> new DiskSpaceMonitor.DirectorySpace(Path.of("/data"), new NodeReport.Disk(free, 20 * RESERVE, RESERVE)),
+            () -> new DiskSpaceMonitor.DirectorySpace(
+                    Path.of("/data"), new NodeReport.Disk(free, 20 * RESERVE, RESERVE)),
             "n1",
             registry,
             new DiskSpaceMonitor.NodeControl() {

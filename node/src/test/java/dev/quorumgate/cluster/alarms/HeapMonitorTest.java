@@ -217,7 +217,9 @@ class HeapMonitorTest {
 
         runChecks(3);
 
-        assertThat(registry.activeAlarms().get(0).detail()).contains("connections 70 B").doesNotContain("delete groups");
+        assertThat(registry.activeAlarms().get(0).detail())
+                .contains("connections 70 B")
+                .doesNotContain("delete groups");
     }
 
     @Test

@@ -18,11 +18,14 @@ class StoreSizeEstimatorTest {
 
     @Test
     void estimateGrowsWithHistogramBuckets() {
-        StateView after =
-                push(before, "b", "# TYPE h histogram\n" + generateLines("h_bucket{le=\"%d\"} 1\n") + "h_sum 1\nh_count 1\n");
+        StateView after = push(
+                before,
+                "b",
+                "# TYPE h histogram\n" + generateLines("h_bucket{le=\"%d\"} 1\n") + "h_sum 1\nh_count 1\n");
 
         assertThat(after.pushedSeriesCount()).isEqualTo(1001);
-        assertThat(StoreSizeEstimator.estimateBytes(after)).isGreaterThan(StoreSizeEstimator.estimateBytes(before) + 10_000);
+        assertThat(StoreSizeEstimator.estimateBytes(after))
+                .isGreaterThan(StoreSizeEstimator.estimateBytes(before) + 10_000);
     }
 
     @Test

@@ -29,7 +29,8 @@ class FailoverPolicyTest {
         """)
     void failsOverOnlyIfFsyncLatenciesJustifyElection(
             int leaderMillis, int n2Millis, int n3Millis, int electionSeconds, int pushSeconds, boolean failsOver) {
-        FailoverPolicy policy = new FailoverPolicy(Duration.ofSeconds(electionSeconds), Duration.ofSeconds(pushSeconds));
+        FailoverPolicy policy =
+                new FailoverPolicy(Duration.ofSeconds(electionSeconds), Duration.ofSeconds(pushSeconds));
         TestReports reports = new TestReports();
         reports.recordResponses(
                 SampleReport.of("n2").syncMillis(n2Millis),
@@ -45,7 +46,8 @@ class FailoverPolicyTest {
         assertThat(quorumLatencyWithSlowVoter(SampleReport.of("n3"))).hasMillis(5);
         assertThat(quorumLatencyWithSlowVoter(SampleReport.of("n3").role(RaftStatus.Role.LEADER)))
                 .hasMillis(600);
-        assertThat(quorumLatencyWithSlowVoter(SampleReport.of("n3").markImpaired())).hasMillis(600);
+        assertThat(quorumLatencyWithSlowVoter(SampleReport.of("n3").markImpaired()))
+                .hasMillis(600);
     }
 
     private static Duration quorumLatencyWithSlowVoter(SampleReport fast) {

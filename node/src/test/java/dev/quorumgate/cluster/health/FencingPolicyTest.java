@@ -88,7 +88,8 @@ class FencingPolicyTest {
         isFencedAfter(3, DEGRADED, n2, n3);
 
         assertThat(isFencedAfter(2, DEGRADED, n2, n3.markImpaired())).isTrue();
-        assertThat(isFencedAfter(1, DEGRADED, n2, n3.alarm(Alarm.Kind.IMPAIRED, ""))).isFalse();
+        assertThat(isFencedAfter(1, DEGRADED, n2, n3.alarm(Alarm.Kind.IMPAIRED, "")))
+                .isFalse();
     }
 
     private boolean isFencedAfter(int seconds, boolean isDegraded, SampleReport... responding) {
@@ -96,7 +97,9 @@ class FencingPolicyTest {
             reports.advanceClock(Duration.ofMillis(TickClock.MILLIS));
             reports.recordResponses(responding);
             policy.tick(
-                    isDegraded ? Optional.of(FencingState.Impairment.withPushForwarding("its disk hangs")) : Optional.empty(),
+                    isDegraded
+                            ? Optional.of(FencingState.Impairment.withPushForwarding("its disk hangs"))
+                            : Optional.empty(),
                     mustLead,
                     reports.peerStatuses(),
                     3);

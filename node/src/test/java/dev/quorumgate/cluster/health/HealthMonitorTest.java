@@ -19,6 +19,7 @@ class HealthMonitorTest {
                 new RaftProgress.Stage(5, true),
                 awaitsStore ? Optional.of(Path.of("live")) : Optional.empty());
 
-        assertThat(HealthMonitor.isApplyStalled(progress, Duration.ofSeconds(seconds))).isEqualTo(isStuck);
+        assertThat(HealthMonitor.isApplyStalled(progress, Duration.ofSeconds(seconds)))
+                .isEqualTo(isStuck);
     }
 }

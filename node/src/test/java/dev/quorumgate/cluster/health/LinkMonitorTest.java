@@ -24,15 +24,19 @@ class LinkMonitorTest {
     void isImpairedOnlyIfLinksToBothVotersFail() {
         assertThat(impairmentAfter(5, cannotReachN1Report("n2"), SampleReport.of("n3"), cannotReachN1Report("n4")))
                 .isEmpty();
-        assertThat(impairmentAfter(1, cannotReachN1Report("n2"), cannotReachN1Report("n3"))).contains("n2 and n3 cannot reach its admin port");
+        assertThat(impairmentAfter(1, cannotReachN1Report("n2"), cannotReachN1Report("n3")))
+                .contains("n2 and n3 cannot reach its admin port");
     }
 
     @Test
     void ignoresLinkFailureReportsJustAfterStartupOrPartition() {
-        assertThat(impairmentAfter(3, cannotReachN1Report("n2"), cannotReachN1Report("n3"))).isEmpty();
+        assertThat(impairmentAfter(3, cannotReachN1Report("n2"), cannotReachN1Report("n3")))
+                .isEmpty();
         reports.recordFailure("n2");
-        assertThat(impairmentAfter(3, cannotReachN1Report("n2"), cannotReachN1Report("n3"))).isEmpty();
-        assertThat(impairmentAfter(1, cannotReachN1Report("n2"), cannotReachN1Report("n3"))).isPresent();
+        assertThat(impairmentAfter(3, cannotReachN1Report("n2"), cannotReachN1Report("n3")))
+                .isEmpty();
+        assertThat(impairmentAfter(1, cannotReachN1Report("n2"), cannotReachN1Report("n3")))
+                .isPresent();
     }
 
     @Test

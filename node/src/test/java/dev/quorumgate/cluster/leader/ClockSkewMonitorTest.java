@@ -77,7 +77,8 @@ class ClockSkewMonitorTest {
      */
     private void reportSkew(String member, long aheadMillis, Duration roundTrip, int times) {
         for (int i = 0; i < times; i++) {
-            monitor.compareMemberClock(member, NOW, NOW.plus(roundTrip.dividedBy(2)).plusMillis(aheadMillis), roundTrip);
+            monitor.compareMemberClock(
+                    member, NOW, NOW.plus(roundTrip.dividedBy(2)).plusMillis(aheadMillis), roundTrip);
         }
     }
 }

@@ -58,7 +58,8 @@ final class FakePeers implements ClusterPeers {
     }
 
     @Override
-    public CompletableFuture<NodeReport> requestReport(Member member, boolean pushesRefused, long term, Duration timeout) {
+    public CompletableFuture<NodeReport> requestReport(
+            Member member, boolean pushesRefused, long term, Duration timeout) {
         Request request = new Request(member.name(), pushesRefused, term, new CompletableFuture<>());
         pending.add(request);
         return request.response();

@@ -44,7 +44,8 @@ class LeaderControlLoopTest {
     private final SampleReport n4 = sampleReport("n4");
     private long nanos;
     private final MemberReports reports = new MemberReports(() -> nanos);
-    private final LeaderControlLoop controlLoop = new LeaderControlLoop(peers, registry, admission, () -> nanos, Runnable::run);
+    private final LeaderControlLoop controlLoop =
+            new LeaderControlLoop(peers, registry, admission, () -> nanos, Runnable::run);
     private final ReportPoller poller = new ReportPoller(peers, reports, controlLoop, clock, Runnable::run);
 
     @Test
@@ -148,7 +149,11 @@ class LeaderControlLoopTest {
 
     @Test
     void dropsLimitsOfRemovedMember() {
-        runRounds(1, n2, n3.heapBytes(SMALL_HEAP).entryBytesMax(100).logFormatMax(8).markImpaired(), n4);
+        runRounds(
+                1,
+                n2,
+                n3.heapBytes(SMALL_HEAP).entryBytesMax(100).logFormatMax(8).markImpaired(),
+                n4);
 
         peers.members = peers.members.withoutMember(SampleReport.member("n3"));
         poll();
@@ -218,11 +223,15 @@ class LeaderControlLoopTest {
     @Test
     void onlyLeaderRequestsToVotersIncludeTerm() {
         poll();
-        assertThat(peers.drainPendingRequests()).extracting(FakePeers.Request::term).containsExactly(7L, 7L, 0L);
+        assertThat(peers.drainPendingRequests())
+                .extracting(FakePeers.Request::term)
+                .containsExactly(7L, 7L, 0L);
 
         peers.isLeader = false;
         poll();
-        assertThat(peers.drainPendingRequests()).extracting(FakePeers.Request::term).containsExactly(0L, 0L, 0L);
+        assertThat(peers.drainPendingRequests())
+                .extracting(FakePeers.Request::term)
+                .containsExactly(0L, 0L, 0L);
     }
 
     @Test

@@ -14,7 +14,9 @@ class ForeignMembershipTest {
     private boolean isSingleNode = true;
     private long seconds;
     private final ForeignMembership foreignMembership = new ForeignMembership(
-            new Member(NodeId.of("n1"), "h1:9191", "h1:9192"), () -> isSingleNode, () -> TimeUnit.SECONDS.toNanos(seconds));
+            new Member(NodeId.of("n1"), "h1:9191", "h1:9192"),
+            () -> isSingleNode,
+            () -> TimeUnit.SECONDS.toNanos(seconds));
 
     @Test
     void rejectsPushesWhileAnotherClusterPollsNodeAsMember() {

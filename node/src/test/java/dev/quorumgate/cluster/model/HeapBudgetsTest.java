@@ -45,7 +45,8 @@ class HeapBudgetsTest {
                 .mapToLong(budgets::budgetOf)
                 .sum();
 
-        assertThat(HeapBudgets.BASE_BYTES + budgetedBytes + groups * GROUP_BYTES).isLessThanOrEqualTo(budgets.heapBytes());
+        assertThat(HeapBudgets.BASE_BYTES + budgetedBytes + groups * GROUP_BYTES)
+                .isLessThanOrEqualTo(budgets.heapBytes());
         assertThat(budgets.exclusiveParseBytesMax() / (ParserMemory.WORST_BYTES_PER_BYTE + 1))
                 .isGreaterThanOrEqualTo(parseBytes(cells.get(5)));
         assertThat(budgets.bodyBytesMax()).isGreaterThanOrEqualTo(parseBytes(cells.get(6)));

@@ -89,7 +89,10 @@ public final class SampleReport {
     }
 
     public SampleReport withFollower(String peerId, long lagEntries, Duration sinceLastContact) {
-        message.addFollowersBuilder().setPeerId(peerId).setLagEntries(lagEntries).setSilenceMillis(sinceLastContact.toMillis());
+        message.addFollowersBuilder()
+                .setPeerId(peerId)
+                .setLagEntries(lagEntries)
+                .setSilenceMillis(sinceLastContact.toMillis());
         return this;
     }
 

@@ -66,7 +66,10 @@ class InitialBootstrapTest {
         final BootstrapHandshake handshake;
 
         Node(String name, InitialMembers initialMembers) throws IOException {
-            this(name, initialMembers, initialMembers.findByName(name).orElseThrow().adminPort());
+            this(
+                    name,
+                    initialMembers,
+                    initialMembers.findByName(name).orElseThrow().adminPort());
         }
 
         Node(String name, InitialMembers initialMembers, int port) throws IOException {
@@ -107,7 +110,10 @@ class InitialBootstrapTest {
                     address,
                     Optional.empty(),
                     1 << 20,
-                    List.of(name.equals(legacyMemberName) ? withLegacyHandshake(endpoint).bindService() : endpoint.bindService()));
+                    List.of(
+                            name.equals(legacyMemberName)
+                                    ? withLegacyHandshake(endpoint).bindService()
+                                    : endpoint.bindService()));
             RpcChannels channels = new RpcChannels(Optional.empty());
             PeerClient client = new PeerClient(identity::clusterId, channels);
             resources.push(endpoint);
@@ -327,7 +333,8 @@ class InitialBootstrapTest {
         List<CompletableFuture<Void>> started = nodes.stream().map(Node::start).toList();
         await().untilAsserted(() -> assertThat(nodes)
                 .allSatisfy(node -> assertThat(node.waitMessages)
-                        .anyMatch(message -> message.startsWith("bootstrap is waiting for n5 to respond at 127.0.0.1:"))));
+                        .anyMatch(message ->
+                                message.startsWith("bootstrap is waiting for n5 to respond at 127.0.0.1:"))));
         assertThat(started).noneMatch(CompletableFuture::isDone);
 
         new Node("n5", members).start().join();
@@ -355,9 +362,10 @@ class InitialBootstrapTest {
     void rejectsWipedMemberAfterPeersWereReplaced() throws Exception {
         for (String name : List.of("n1", "n2")) {
             try (DataDirectory replaced = DataDirectory.open(temp.resolve(name))) {
-                replaced.writeIdentity(DataDirectory.Identity.forJoin(name, "later", NodeId.of(name + "~0123abcd"), "there")
-                        .withClusterId("the cluster's own")
-                        .asActiveMember());
+                replaced.writeIdentity(
+                        DataDirectory.Identity.forJoin(name, "later", NodeId.of(name + "~0123abcd"), "there")
+                                .withClusterId("the cluster's own")
+                                .asActiveMember());
             }
             new Node(name, members);
         }
@@ -421,7 +429,8 @@ class InitialBootstrapTest {
         Node second = new Node("n2", shorter);
 
         assertThatThrownBy(() -> second.start().join())
-                .hasMessageContaining("member lists differ: this node has '" + shorter.toCanonicalString() + "', 'n1' at")
+                .hasMessageContaining(
+                        "member lists differ: this node has '" + shorter.toCanonicalString() + "', 'n1' at")
                 .hasMessageContaining("has '" + members.toCanonicalString() + "'");
     }
 
@@ -429,7 +438,8 @@ class InitialBootstrapTest {
     void restoredNodeRejectsOtherClusterWithSameMembers() throws Exception {
         new Node("n1", members);
         try (DataDirectory restored = DataDirectory.open(temp.resolve("n2"))) {
-            restored.writeIdentity(DataDirectory.Identity.forRestore("n2", "another", "folder-2", members.toCanonicalString()));
+            restored.writeIdentity(
+                    DataDirectory.Identity.forRestore("n2", "another", "folder-2", members.toCanonicalString()));
         }
 
         Node second = new Node("n2", members);

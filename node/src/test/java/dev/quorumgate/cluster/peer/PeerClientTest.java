@@ -25,7 +25,8 @@ class PeerClientTest {
 
     @Test
     void verificationResultRpcSurvivesCallerCancellation() throws Exception {
-        CompletableFuture<StreamObserver<dev.quorumgate.proto.admin.NodeReport>> receivedCall = new CompletableFuture<>();
+        CompletableFuture<StreamObserver<dev.quorumgate.proto.admin.NodeReport>> receivedCall =
+                new CompletableFuture<>();
         PeerServiceGrpc.PeerServiceImplBase node = new PeerServiceGrpc.PeerServiceImplBase() {
             @Override
             public void report(ReportRequest request, StreamObserver<dev.quorumgate.proto.admin.NodeReport> observer) {
@@ -39,7 +40,8 @@ class PeerClientTest {
             Member peer = new Member("n2", "127.0.0.1", 1, server.port());
             Context.CancellableContext call = Context.current().withCancellation();
 
-            CompletableFuture<NodeReport> response = call.call(() -> client.sendVerificationResult(peer, true, 7, TIMEOUT));
+            CompletableFuture<NodeReport> response =
+                    call.call(() -> client.sendVerificationResult(peer, true, 7, TIMEOUT));
             StreamObserver<dev.quorumgate.proto.admin.NodeReport> observer =
                     receivedCall.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             call.cancel(null);

@@ -123,7 +123,8 @@ final class FormatConstants {
                     && !field.isSynthetic()
                     && !field.getName().equals("serialVersionUID")) {
                 field.setAccessible(true);
-                addConstant(name + "." + field.getName(), Objects.requireNonNull(field.get(owner)), field.isEnumConstant());
+                addConstant(
+                        name + "." + field.getName(), Objects.requireNonNull(field.get(owner)), field.isEnumConstant());
             }
         }
     }
@@ -146,7 +147,9 @@ final class FormatConstants {
     }
 
     private void putUnique(String name, String formatted) {
-        assertThat(values.put(name, formatted)).as("another constant named %s", name).isNull();
+        assertThat(values.put(name, formatted))
+                .as("another constant named %s", name)
+                .isNull();
     }
 
     /**
@@ -176,8 +179,8 @@ final class FormatConstants {
                     .collect(Collectors.toSet()));
         } else if (value instanceof Collection<?> collection) {
             Stream<String> elements = collection.stream().flatMap(each -> formatValue(each).stream());
-            return Optional.of(
-                    (collection instanceof Set<?> ? elements.sorted() : elements).collect(Collectors.joining(", ", "[", "]")));
+            return Optional.of((collection instanceof Set<?> ? elements.sorted() : elements)
+                    .collect(Collectors.joining(", ", "[", "]")));
         }
         return Optional.empty();
     }

@@ -7,14 +7,14 @@ import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.PushBody;
 import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.state.apply.CommandExecutor;
-import dev.quorumgate.state.apply.WorkLimitLog;
-import dev.quorumgate.state.apply.RandomMixedLog;
 import dev.quorumgate.state.apply.RandomExports;
 import dev.quorumgate.state.apply.RandomLog;
+import dev.quorumgate.state.apply.RandomMixedLog;
 import dev.quorumgate.state.apply.RandomRuleLog;
 import dev.quorumgate.state.apply.RandomRunLog;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.apply.WorkLimitLog;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
@@ -89,9 +89,12 @@ final class FormatCoverageLog {
     }
 
     private void addFormat6Entries() throws Exception {
-        Command allTypesPush = push(TestPushes.key("all"), Command.Scope.GROUP, StoreLimits.UNLIMITED, DELIMITED, bodyWithAllTypes());
+        Command allTypesPush =
+                push(TestPushes.key("all"), Command.Scope.GROUP, StoreLimits.UNLIMITED, DELIMITED, bodyWithAllTypes());
         List<Command> commands = new ArrayList<>(List.of(
-                new Command.Wipe(), TestRules.set("rules: [{match: '{}', aggregate: true, gauges: sum}]"), allTypesPush));
+                new Command.Wipe(),
+                TestRules.set("rules: [{match: '{}', aggregate: true, gauges: sum}]"),
+                allTypesPush));
         for (PushedFamily family : parseFamilies(DELIMITED, bodyWithAllTypes())) {
             commands.addAll(Collections.nCopies(2, TestPushes.put(TestPushes.key("all"), family)));
         }
@@ -126,8 +129,10 @@ final class FormatCoverageLog {
 
     private void addFormat1Entries() throws Exception {
         GroupingKey a = TestPushes.key("a", "zone", "eu", "path", "/a b\\ \"c\" \u00e4\ud83d\ude00", "empty", "");
-        addEntry(push(TestPushes.key("all"), Command.Scope.GROUP, StoreLimits.UNLIMITED, DELIMITED, bodyWithAllTypes()));
-        addEntry(push(a, Command.Scope.NAMED_FAMILIES, StoreLimits.UNLIMITED, TEXT, "# HELP extra An extra.\nextra 1e-9\n"));
+        addEntry(
+                push(TestPushes.key("all"), Command.Scope.GROUP, StoreLimits.UNLIMITED, DELIMITED, bodyWithAllTypes()));
+        addEntry(push(
+                a, Command.Scope.NAMED_FAMILIES, StoreLimits.UNLIMITED, TEXT, "# HELP extra An extra.\nextra 1e-9\n"));
         addEntry(
                 push(
                         TestPushes.key("b"),

@@ -59,7 +59,8 @@ public class InProcessPeerLink implements PeerLink {
     }
 
     @Override
-    public CompletableFuture<Void> notifyRemoved(Member removed, long configurationIndex, String removedBy, Duration timeout) {
+    public CompletableFuture<Void> notifyRemoved(
+            Member removed, long configurationIndex, String removedBy, Duration timeout) {
         return callPeer(removed, node -> {
             node.notifyRemoved(removed.id(), configurationIndex, removedBy);
             return CompletableFuture.completedFuture(null);

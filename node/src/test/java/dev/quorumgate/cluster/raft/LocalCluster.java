@@ -34,8 +34,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
- * A cluster of real {@link RaftNode}s in this JVM. Ratis uses loopback ports, and all other requests between members are method
- * calls. Ratis's hooks are static and identify a node by its id, so a JVM can run only one such cluster at a time.
+ * A cluster of real {@link RaftNode}s in this JVM. Ratis uses loopback ports, and all other requests between members
+ * are method calls. Ratis's hooks are static and identify a node by its id, so a JVM can run only one such cluster at a
+ * time.
  */
 public final class LocalCluster implements AutoCloseable {
     public static final UUID ID = UUID.randomUUID();
@@ -201,9 +202,10 @@ public final class LocalCluster implements AutoCloseable {
 
     public void awaitAllPushes(Member member) {
         await().atMost(TIMEOUT)
-                .untilAsserted(() -> assertThat(node(member).latestView().byKey().size())
-                        .as("groups of %s", member)
-                        .isEqualTo(pushCount));
+                .untilAsserted(
+                        () -> assertThat(node(member).latestView().byKey().size())
+                                .as("groups of %s", member)
+                                .isEqualTo(pushCount));
     }
 
     public void fence(Member member) {

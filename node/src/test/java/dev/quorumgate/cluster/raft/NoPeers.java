@@ -44,7 +44,8 @@ public class NoPeers implements PeerLink {
     }
 
     @Override
-    public CompletableFuture<Void> notifyRemoved(Member removed, long configurationIndex, String removedBy, Duration timeout) {
+    public CompletableFuture<Void> notifyRemoved(
+            Member removed, long configurationIndex, String removedBy, Duration timeout) {
         throw new AssertionError("there is nobody to ask");
     }
 

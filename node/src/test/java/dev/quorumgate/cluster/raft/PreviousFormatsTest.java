@@ -130,7 +130,8 @@ class PreviousFormatsTest {
 
     @Test
     void latestRecordingCoversAllCommandsInNewestFormat() throws IOException {
-        RecordedLog recording = RecordedLog.read(recordedVersions().get(recordedVersions().size() - 1), "");
+        RecordedLog recording =
+                RecordedLog.read(recordedVersions().get(recordedVersions().size() - 1), "");
         Set<Class<?>> kinds = new HashSet<>();
         for (int i = 0; i < recording.entries().size(); i++) {
             Batch batch = recording.decodeBatch(i);

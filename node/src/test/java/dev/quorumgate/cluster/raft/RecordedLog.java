@@ -95,7 +95,10 @@ record RecordedLog(String name, List<LogEntry> entries, List<String> states) {
         StateView view = StateView.EMPTY;
         for (int i = 0; i < entries.size(); i++) {
             StateTransition transition = CommandExecutor.apply(view, decodeBatch(i));
-            assertThat(hasWorkUnits ? formatResult(transition) : formatResultLine(transition.next(), OutcomeCodec.encode(transition.outcomes())))
+            assertThat(
+                            hasWorkUnits
+                                    ? formatResult(transition)
+                                    : formatResultLine(transition.next(), OutcomeCodec.encode(transition.outcomes())))
                     .as("line %d of %s", i + 1, name)
                     .isEqualTo(states.get(i));
             view = transition.next();
@@ -108,7 +111,8 @@ record RecordedLog(String name, List<LogEntry> entries, List<String> states) {
         return formatResultLine(
                         transition.next(),
                         clearStringFields(Outcomes.parseFrom(OutcomeCodec.encode(transition.outcomes())))
-                                .toByteString()) + " " + transition.steps();
+                                .toByteString())
+                + " " + transition.steps();
     }
 
     private static String formatResultLine(StateView view, ByteString outcomes) {

@@ -128,14 +128,16 @@ class BackupRestorerTest {
 
         assertThat(first.clusterId()).isEqualTo(second.clusterId());
         assertThat(first.clusterId().toString()).isNotEqualTo(Backups.CLUSTER);
-        assertThat(first.clusterId().toString()).isNotEqualTo(BootstrapIds.deriveHandshakeId(TWO_MEMBERS.toCanonicalString()));
+        assertThat(first.clusterId().toString())
+                .isNotEqualTo(BootstrapIds.deriveHandshakeId(TWO_MEMBERS.toCanonicalString()));
         assertThat(first.clusterId())
                 .isNotEqualTo(BackupRestorer.forClusterMember(file, storage, "n1", new InitialMembers(List.of(N1)))
                         .clusterId());
         Path other = directory.resolve("b.qgb");
         Backups.write(4, other);
         assertThat(first.clusterId())
-                .isNotEqualTo(BackupRestorer.forClusterMember(other, storage, "n1", TWO_MEMBERS).clusterId());
+                .isNotEqualTo(BackupRestorer.forClusterMember(other, storage, "n1", TWO_MEMBERS)
+                        .clusterId());
     }
 
     @Test
@@ -157,7 +159,8 @@ class BackupRestorerTest {
         BackupRestorer.forClusterMember(file, storage, "n1", TWO_MEMBERS).run();
         DataDirectory.Identity before = readIdentity(storage);
 
-        assertThatThrownBy(() -> BackupRestorer.forClusterMember(file, storage, "n2", TWO_MEMBERS).run())
+        assertThatThrownBy(() -> BackupRestorer.forClusterMember(file, storage, "n2", TWO_MEMBERS)
+                        .run())
                 .isInstanceOf(RefusedForSafetyException.class)
                 .hasMessageContaining("'" + storage + "' is not empty, it has identity, raft;");
         assertThat(readIdentity(storage)).isEqualTo(before);
@@ -193,7 +196,8 @@ class BackupRestorerTest {
             Backups.write(3, file);
             runRestore(restorer, atStartup);
 
-            assertThat(TestStateViews.dump(loadRestoredState(restorer, Backups.randomState(3)))).isEqualTo(TestStateViews.dump(Backups.randomState(3)));
+            assertThat(TestStateViews.dump(loadRestoredState(restorer, Backups.randomState(3))))
+                    .isEqualTo(TestStateViews.dump(Backups.randomState(3)));
             assertThat(readIdentity(storage).node()).isEqualTo("n1");
             assertThat(log).isSymbolicLink();
             try (Stream<Path> paths = Files.list(disk)) {

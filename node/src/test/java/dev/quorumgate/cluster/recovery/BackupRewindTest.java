@@ -63,8 +63,8 @@ class BackupRewindTest {
                 .plusNanos(log.get(log.size() - 1).proposedAtNanos())
                 .plus(Duration.ofDays(400));
 
-        StateView rewound =
-                backUpAndRewind(replayAt(log, ChronoUnit.NANOS.between(Instant.EPOCH, now.plus(Duration.ofDays(30)))), now);
+        StateView rewound = backUpAndRewind(
+                replayAt(log, ChronoUnit.NANOS.between(Instant.EPOCH, now.plus(Duration.ofDays(30)))), now);
 
         assertThat(Instant.EPOCH.plusNanos(rewound.position().timeNanos())).isBetween(now.minusSeconds(1), now);
         assertSameState(rewound, replayAt(log, rewound.position().timeNanos()), "Open\\[id=-?\\d+");
@@ -74,7 +74,8 @@ class BackupRewindTest {
     void rewindPreservesTotalsGaugesAndAges() throws IOException {
         StateView rewound = backUpAndRewind(buildStateAt(FUTURE), NOW);
 
-        assertSameState(rewound, buildStateAt(Instant.EPOCH.plusNanos(rewound.position().timeNanos())), "source=[\\d.:]+");
+        assertSameState(
+                rewound, buildStateAt(Instant.EPOCH.plusNanos(rewound.position().timeNanos())), "source=[\\d.:]+");
     }
 
     @Test
@@ -104,8 +105,10 @@ class BackupRewindTest {
 
             Group ended = Objects.requireNonNull(rewound.byKey().get(GroupingKey.ofJob("ended")));
             assertThat(ended.runIntervals().longestGapSeconds()).isEqualTo(600);
-            assertThat(ended.runs().pings().lastFinishedRun().orElseThrow().duration()).isEmpty();
-            assertThat(rewound.history().runCounters().forJob("ended").longestSeconds()).isZero();
+            assertThat(ended.runs().pings().lastFinishedRun().orElseThrow().duration())
+                    .isEmpty();
+            assertThat(rewound.history().runCounters().forJob("ended").longestSeconds())
+                    .isZero();
             assertThat(rewound.history().runCounters().forJob("open"))
                     .isEqualTo(ahead.history().runCounters().forJob("open"));
         }
@@ -123,7 +126,8 @@ class BackupRewindTest {
             push(scene.atTime(NOW.minusSeconds(60)), "earlier", "a 1\n");
             TestServer server = scene.atTime(time);
             push(server, "before-the-rules", "a 1\n");
-            server.applyRules("rules: [{match: '{}', aggregate: true, gauges: sum, expire_after: 1h, expected_every: 1h}]");
+            server.applyRules(
+                    "rules: [{match: '{}', aggregate: true, gauges: sum, expire_after: 1h, expected_every: 1h}]");
             push(server, "sums", "# TYPE c counter\nc 1\n");
             var gauge = TestExports.gauge("level", 5);
             assertThat(server.request(
@@ -164,7 +168,8 @@ class BackupRewindTest {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         new BackupRewind(file, now).writeTo(out);
         try (BackupReader reader = BackupReader.open(new ByteArrayInputStream(out.toByteArray()))) {
-            GroupStore.LoadedState content = StoreLoader.load("rewound", Backups.CLUSTER, new BackupFile.Cursor(reader));
+            GroupStore.LoadedState content =
+                    StoreLoader.load("rewound", Backups.CLUSTER, new BackupFile.Cursor(reader));
             BackupFile.requireMatchesManifest(reader.manifest(), content);
             return content.view();
         }

@@ -63,7 +63,9 @@ class RecoveryPlanTest {
 
     @Test
     void treatsCorruptDirectoryAsMissing() throws Exception {
-        RecoveryPlan plan = plan(directorySummary("n1", 3, 100), directorySummary("n2", 3, 80, THREE_VOTERS, List.of("a segment is damaged")));
+        RecoveryPlan plan = plan(
+                directorySummary("n1", 3, 100),
+                directorySummary("n2", 3, 80, THREE_VOTERS, List.of("a segment is damaged")));
 
         assertThat(plan.hasAllAcknowledgedEntries()).isFalse();
         assertThat(names(plan.missingVoters())).containsExactly("n2", "n3");
@@ -74,7 +76,8 @@ class RecoveryPlanTest {
     void guaranteesNoDataLossIfDirectoriesIntersectEveryQuorum() throws Exception {
         List<String> four = List.of("n1", "n2", "n3", "n4");
 
-        RecoveryPlan plan = plan(directorySummary("n1", 3, 100, four, List.of()), directorySummary("n2", 3, 90, four, List.of()));
+        RecoveryPlan plan =
+                plan(directorySummary("n1", 3, 100, four, List.of()), directorySummary("n2", 3, 90, four, List.of()));
 
         assertThat(plan.hasStartableQuorum()).isFalse();
         assertThat(plan.hasAllAcknowledgedEntries()).isTrue();
@@ -86,7 +89,8 @@ class RecoveryPlanTest {
     /** An isolated leader may have appended a configuration that no other member accepted. */
     @Test
     void usesMembershipOfMostUpToDateDirectory() throws Exception {
-        DirectorySummary partitioned = withConfigurationAt(directorySummary("n1", 3, 100, List.of("n1", "n4", "n5"), List.of()), 100);
+        DirectorySummary partitioned =
+                withConfigurationAt(directorySummary("n1", 3, 100, List.of("n1", "n4", "n5"), List.of()), 100);
 
         RecoveryPlan plan = plan(partitioned, directorySummary("n2", 5, 90));
 
@@ -96,7 +100,8 @@ class RecoveryPlanTest {
 
     @Test
     void usesLatestMembershipIfBestDirectoryIsCorrupt() throws Exception {
-        DirectorySummary other = withConfigurationAt(directorySummary("n4", 3, 90, List.of("n1", "n4", "n5"), List.of()), 80);
+        DirectorySummary other =
+                withConfigurationAt(directorySummary("n4", 3, 90, List.of("n1", "n4", "n5"), List.of()), 80);
 
         RecoveryPlan plan = plan(directorySummary("n1", 3, 100, THREE_VOTERS, List.of("a snapshot is damaged")), other);
 
@@ -112,7 +117,8 @@ class RecoveryPlanTest {
                 new ClusterConfiguration(99, members("n1", "n2", "n4"), List.of(), members("n1", "n2", "n3"));
 
         RecoveryPlan plan = plan(
-                withConfiguration(directorySummary("n1", 3, 100), joint), withConfiguration(directorySummary("n4", 3, 99), joint));
+                withConfiguration(directorySummary("n1", 3, 100), joint),
+                withConfiguration(directorySummary("n4", 3, 99), joint));
 
         assertThat(plan.hasStartableQuorum()).isFalse();
         assertThat(plan.hasAllAcknowledgedEntries()).isFalse();

@@ -179,7 +179,8 @@ class RecoveryTest {
         Path root = Path.of("/dev/shm");
         assumeTrue(Files.isDirectory(root));
 
-        assertThat(new DirectorySwap(root, NOW).archivePath()).isEqualTo(root.resolve("shm.before-recovery-20260102T030405Z"));
+        assertThat(new DirectorySwap(root, NOW).archivePath())
+                .isEqualTo(root.resolve("shm.before-recovery-20260102T030405Z"));
     }
 
     @Test
@@ -243,7 +244,10 @@ class RecoveryTest {
         RecoveryPlan plan = plan();
 
         assertThat(plan.lastEntry()).isEqualTo(new LogPosition(99, Long.parseLong(index)));
-        assertThat(plan.bestDirectory().problems()).singleElement().asString().contains("the previous entry has term 99");
+        assertThat(plan.bestDirectory().problems())
+                .singleElement()
+                .asString()
+                .contains("the previous entry has term 99");
     }
 
     @Test
@@ -289,7 +293,8 @@ class RecoveryTest {
                         MEMBER_LIST))
                 .isZero();
         assertThat(output.toString())
-                .contains("n2    quorumgate backup restore FILE --storage.path=DIR --node=n2 --members=" + MEMBER_LIST + "\n");
+                .contains("n2    quorumgate backup restore FILE --storage.path=DIR --node=n2 --members=" + MEMBER_LIST
+                        + "\n");
     }
 
     private static int runCli(StringWriter output, String... arguments) {
@@ -314,10 +319,12 @@ class RecoveryTest {
 
         RecoveryPlan plan = plan();
 
-        assertThat(plan.bestDirectory().problems()).anySatisfy(problem -> assertThat(problem).contains("is unusable"));
+        assertThat(plan.bestDirectory().problems())
+                .anySatisfy(problem -> assertThat(problem).contains("is unusable"));
         assertThat(plan.hasAllAcknowledgedEntries()).isFalse();
         // The log before the newest snapshot may have been deleted. The plan then ends at the gap, and reports it.
-        assertThat(plan.lastEntry().index()).isLessThanOrEqualTo(finalState.position().appliedIndex());
+        assertThat(plan.lastEntry().index())
+                .isLessThanOrEqualTo(finalState.position().appliedIndex());
         assertThat(plan.lastEntry().index() == finalState.position().appliedIndex()
                         || plan.bestDirectory().problems().stream().anyMatch(problem -> problem.contains("missing")))
                 .isTrue();
@@ -340,7 +347,8 @@ class RecoveryTest {
         assertThat(corrupt.index).isEqualTo(intact.index - 1);
         assertThat(corrupt.damage)
                 .singleElement()
-                .satisfies(problem -> assertThat(problem).contains("log segment '" + openSegment + "' is damaged at byte "));
+                .satisfies(problem ->
+                        assertThat(problem).contains("log segment '" + openSegment + "' is damaged at byte "));
     }
 
     @Test
@@ -412,7 +420,8 @@ class RecoveryTest {
 
     private static void writeIdentity(Path path, String clusterId) throws IOException {
         try (DataDirectory opened = DataDirectory.open(path)) {
-            opened.writeIdentity(DataDirectory.Identity.forBootstrap("n1", clusterId, "i1", "").asActiveMember());
+            opened.writeIdentity(DataDirectory.Identity.forBootstrap("n1", clusterId, "i1", "")
+                    .asActiveMember());
         }
     }
 

@@ -56,7 +56,9 @@ class RunningVotersTest {
         for (int i = 0; i < kinds.length; i++) {
             responses.add(new RunningVoters.Response(VOTERS.get(i), kinds[i], kinds[i] == Kind.ANSWERS ? "" : "why"));
         }
-        return new RunningVoters(responses, leader).findReasonNotToRecover(planWithOneDirectory()).orElse("");
+        return new RunningVoters(responses, leader)
+                .findReasonNotToRecover(planWithOneDirectory())
+                .orElse("");
     }
 
     private static RecoveryPlan planWithOneDirectory() {

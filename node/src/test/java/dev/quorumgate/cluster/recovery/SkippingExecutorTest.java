@@ -108,7 +108,8 @@ class SkippingExecutorTest {
 
     @Test
     void keepsCommandsIfEntryTimestampCausesFailure() throws Exception {
-        SkippingExecutor executor = executorFailingIf(view -> view.position().timeNanos() >= 2, SkippingExecutorTest::throwSimulatedBug);
+        SkippingExecutor executor =
+                executorFailingIf(view -> view.position().timeNanos() >= 2, SkippingExecutorTest::throwSimulatedBug);
 
         StateView view = executor.apply(StateView.EMPTY, List.of(entry(1, push("a")), entry(2, push("b"))));
 

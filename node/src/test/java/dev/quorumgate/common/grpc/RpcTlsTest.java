@@ -95,7 +95,8 @@ class RpcTlsTest {
         ManagedChannel channel = RpcChannels.open(address(), Optional.of(client));
         try {
             assertThat(callAdminService(channel)).isEqualTo("here");
-            StatusRuntimeException rejection = catchThrowableOfType(StatusRuntimeException.class, () -> callPeerService(channel));
+            StatusRuntimeException rejection =
+                    catchThrowableOfType(StatusRuntimeException.class, () -> callPeerService(channel));
             assertThat(rejection.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED);
             assertThat(rejection).hasMessageContaining("belongs to an operator").hasMessageContaining("is for members");
         } finally {
@@ -138,7 +139,8 @@ class RpcTlsTest {
         PemFiles files = new PemFiles(
                 memberCa.pemFiles("n1").certificate(), memberCa.pemFiles("n1").key(), caBundle);
         MutualTls olga = new MutualTls(
-                loadTls(operatorCa, "olga").keyManager(), loadTls(memberCa, "n2").trustManager());
+                loadTls(operatorCa, "olga").keyManager(),
+                loadTls(memberCa, "n2").trustManager());
         server.close();
         try (ReloadingTls tls = ReloadingTls.open(files);
                 RpcChannels channels = new RpcChannels(Optional.of(new RpcTls(olga, olga)))) {
@@ -154,8 +156,8 @@ class RpcTlsTest {
             await().until(() -> tls.mutualTls().trustManager().getAcceptedIssuers().length == 1);
             channels.reconnectOnNextCall(address());
 
-            StatusRuntimeException rejection =
-                    catchThrowableOfType(StatusRuntimeException.class, () -> callAdminService(channels.channelTo(address())));
+            StatusRuntimeException rejection = catchThrowableOfType(
+                    StatusRuntimeException.class, () -> callAdminService(channels.channelTo(address())));
             assertThat(rejection.getStatus().getCode()).isIn(Status.Code.UNAUTHENTICATED, Status.Code.UNAVAILABLE);
         }
     }

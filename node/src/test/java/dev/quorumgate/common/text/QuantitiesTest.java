@@ -28,13 +28,15 @@ class QuantitiesTest {
         "100h,100h0m0s",
     })
     void parsesAndFormatsDurationsLikeGo(String text, String formatted) {
-        assertThat(Quantities.parseDuration(text).map(Quantities::formatGoDuration)).contains(formatted);
+        assertThat(Quantities.parseDuration(text).map(Quantities::formatGoDuration))
+                .contains(formatted);
     }
 
     @ParameterizedTest(name = "{0} is {1}")
     @CsvSource({"1d,1d", "1.5d,1d12h", "2w1d30m,15d30m", "1y,365d"})
     void parsesPrometheusDurationUnits(String text, String formatted) {
-        assertThat(Quantities.parseDuration(text).map(Quantities::formatShortDuration)).contains(formatted);
+        assertThat(Quantities.parseDuration(text).map(Quantities::formatShortDuration))
+                .contains(formatted);
     }
 
     @Test

@@ -34,7 +34,8 @@ class CertificateChainTest {
         DatedCertificate intermediate = root.issue("intermediate", 3);
 
         try (LogCapture logs = LogCapture.open()) {
-            assertThat(loadChainExpiry(intermediate.issue("leaf", 300), intermediate)).isEqualTo(intermediate.expiry());
+            assertThat(loadChainExpiry(intermediate.issue("leaf", 300), intermediate))
+                    .isEqualTo(intermediate.expiry());
             assertThat(logs.events().toString()).contains(intermediate.expiry() + " (CN=intermediate)");
         }
     }
@@ -114,7 +115,8 @@ class CertificateChainTest {
         DatedCertificate soon = root.issueValidFrom("soon", Instant.now().plusSeconds(2));
 
         assertThat(loadChainExpiry(soon)).isEqualTo(soon.expiry());
-        assertThatThrownBy(() -> loadChainExpiry(root.issueValidFrom("later", Instant.now().plusSeconds(3600))))
+        assertThatThrownBy(() -> loadChainExpiry(
+                        root.issueValidFrom("later", Instant.now().plusSeconds(3600))))
                 .hasMessageContaining("CN=later is not valid before");
     }
 

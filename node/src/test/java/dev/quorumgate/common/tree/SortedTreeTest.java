@@ -132,7 +132,8 @@ class SortedTreeTest {
         comparisons.set(0);
         List<String> differences = new ArrayList<>();
 
-        after.visitDifferences(before, (key, oldValue, newValue) -> differences.add(key + " " + oldValue + " " + newValue));
+        after.visitDifferences(
+                before, (key, oldValue, newValue) -> differences.add(key + " " + oldValue + " " + newValue));
 
         assertThat(differences).containsExactly("500  new", "77777  null", "200000 null added");
         assertThat(comparisons.get()).isLessThan(1_000);

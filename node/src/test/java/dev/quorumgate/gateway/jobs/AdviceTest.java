@@ -57,8 +57,8 @@ class AdviceTest {
             List<Job.Advice> suggestions = advice();
             if (day == advisedOn && !suggestions.isEmpty()) {
                 Job.State before = job().state();
-                replica.run(TestRules.set(
-                        "rules:\n" + suggestions.get(random.nextInt(suggestions.size())).rule()));
+                replica.run(TestRules.set("rules:\n"
+                        + suggestions.get(random.nextInt(suggestions.size())).rule()));
                 assertThat(job().state()).isEqualTo(before);
             }
             if (day < diesOn) {
@@ -126,6 +126,8 @@ class AdviceTest {
     }
 
     private Job job() {
-        return new JobEvaluator(replica.view(), Permissions.ALL, now()).findJob("a").orElseThrow();
+        return new JobEvaluator(replica.view(), Permissions.ALL, now())
+                .findJob("a")
+                .orElseThrow();
     }
 }

@@ -31,7 +31,9 @@ class CheckKeyTest {
         "run, 0B5E2C1A-7D3F-4A69-9C21-5F8E7A6B4D30, *"
     })
     void replacesGeneratedIdWithWildcard(String name, String value, String expected) {
-        assertThat(KeyPatterns.toCheckKey(TestPushes.key("a", name, value)).asMap().get(name))
+        assertThat(KeyPatterns.toCheckKey(TestPushes.key("a", name, value))
+                        .asMap()
+                        .get(name))
                 .isEqualTo(expected);
     }
 

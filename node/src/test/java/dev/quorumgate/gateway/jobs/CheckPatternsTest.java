@@ -130,7 +130,13 @@ class CheckPatternsTest {
     @ParameterizedTest(name = "{0}: {1}, expiry: {2}")
     @MethodSource("sampledCases")
     void sampledPatternsShowExpectedJobState(
-            String name, ResultSource source, boolean expires, String senders, String state, int alerts, String timeline)
+            String name,
+            ResultSource source,
+            boolean expires,
+            String senders,
+            String state,
+            int alerts,
+            String timeline)
             throws IOException {
         apiMetricsAndCliShowExpectedJobState(name, source, expires, senders, state, alerts, timeline);
     }
@@ -139,7 +145,13 @@ class CheckPatternsTest {
     @ParameterizedTest(name = "{0}: {1}, expiry: {2}")
     @MethodSource("cases")
     void apiMetricsAndCliShowExpectedJobState(
-            String name, ResultSource source, boolean expires, String senders, String state, int alerts, String timeline)
+            String name,
+            ResultSource source,
+            boolean expires,
+            String senders,
+            String state,
+            int alerts,
+            String timeline)
             throws IOException {
         String nights = simulateNights(source, expires, senders);
 
@@ -152,7 +164,9 @@ class CheckPatternsTest {
                 .hasSize(source == ResultSource.REFUSAL && state.equals("failing") ? 1 : alerts);
         assertThat(scrapeRunCounts())
                 .containsExactly(
-                        source == ResultSource.REFUSAL ? 0 : countOutcomes(nights, "XRL"), countOutcomes(nights, ".RL"), countOutcomes(nights, "D"));
+                        source == ResultSource.REFUSAL ? 0 : countOutcomes(nights, "XRL"),
+                        countOutcomes(nights, ".RL"),
+                        countOutcomes(nights, "D"));
         JsonNode cliJob = scene.fetchJobViaCli("etl");
         assertThat(cliJob.get("state").asText()).isEqualTo(state);
         assertThat(formatTimeline(cliJob)).isEqualTo(formatTimeline(job));
@@ -175,8 +189,10 @@ class CheckPatternsTest {
                 String[] parts = (sender + " ").split(" ", -1);
                 char outcome = parts[1].charAt(night);
                 outcomes.append(outcome);
-                for (char attempt :
-                        (outcome == 'R' || outcome == 'L' ? "X." : outcome == '_' ? "" : String.valueOf(outcome)).toCharArray()) {
+                for (char attempt : (outcome == 'R' || outcome == 'L'
+                                ? "X."
+                                : outcome == '_' ? "" : String.valueOf(outcome))
+                        .toCharArray()) {
                     String labels = parts[0].replace("SLOT", "" + (29_000_000 + 1440 * night))
                             .replace("POD", "x" + (2000 + pods++))
                             .replace("NIGHT", "" + night);
@@ -231,6 +247,7 @@ class CheckPatternsTest {
     }
 
     private static int countOutcomes(String nights, String outcomes) {
-        return (int) nights.chars().filter(outcome -> outcomes.indexOf(outcome) >= 0).count();
+        return (int)
+                nights.chars().filter(outcome -> outcomes.indexOf(outcome) >= 0).count();
     }
 }

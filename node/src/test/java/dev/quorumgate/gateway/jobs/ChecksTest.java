@@ -119,8 +119,8 @@ class ChecksTest {
 
     @ParameterizedTest
     @CsvSource({"instance/x, instance/y, run_labels: []", "env/x/build/N, env/y/build/N, run_labels: [build]"})
-    void applyingSharedScheduleSuggestsRunLabels(String firstPath, String secondPath, String setting, @TempDir Path directory)
-            throws IOException {
+    void applyingSharedScheduleSuggestsRunLabels(
+            String firstPath, String secondPath, String setting, @TempDir Path directory) throws IOException {
         for (String hours : List.of("3", "2")) {
             ping(hours + "H", "/" + firstPath.replace("N", hours));
             ping(hours + "H", "/" + secondPath.replace("N", hours));
@@ -129,9 +129,8 @@ class ChecksTest {
         for (String added : List.of("", setting, "each_group: false")) {
             Path file = Files.writeString(
                     directory.resolve("rules.yml"), "rules: [{match: '{}', expected_every: 1h, " + added + "}]");
-            warned.add(scene.runCli("rules", "apply", file.toString())
-                    .err()
-                    .contains("to alert on each, add " + setting));
+            warned.add(
+                    scene.runCli("rules", "apply", file.toString()).err().contains("to alert on each, add " + setting));
         }
         assertThat(warned).containsExactly(true, false, false);
     }
@@ -155,7 +154,9 @@ class ChecksTest {
         scene.backdate("4H").put("/metrics/job/a/env/prod", "m 1\n");
         scene.backdate("1M").put("/metrics/job/a/env/staging", "m 1\n");
         assertThat(scene.jobStates()).containsExactly("a ok");
-        assertThat(job().checks()).extracting(Job.CheckState::hasMissedSharedSchedule).containsExactly(true, false);
+        assertThat(job().checks())
+                .extracting(Job.CheckState::hasMissedSharedSchedule)
+                .containsExactly(true, false);
 
         server.applyRules("rules: [{match: '{}', expected_every: 1h, run_labels: []}]");
         assertThat(scene.jobStates()).containsExactly("a overdue");
@@ -315,8 +316,8 @@ class ChecksTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void emptyPostDoesNotCountAsRun(boolean aggregates) throws IOException {
-        server.applyRules("rules: [{match: '{}', expected_every: 1h, failed_when: 'errors_total > 0', aggregate: " + aggregates
-                + "}]");
+        server.applyRules("rules: [{match: '{}', expected_every: 1h, failed_when: 'errors_total > 0', aggregate: "
+                + aggregates + "}]");
         scene.backdate("3H").post("/metrics/job/a", "errors_total 1\n");
         scene.backdate("1M").post("/metrics/job/a", "");
 

@@ -43,8 +43,8 @@ class GroupingContractTest {
     }
 
     /**
-     * Compares with a golden file that holds the output of {@link #summarizeHistory} at revision 98b25ce8. Do not regenerate the
-     * file with a later revision.
+     * Compares with a golden file that holds the output of {@link #summarizeHistory} at revision 98b25ce8. Do not
+     * regenerate the file with a later revision.
      */
     @Test
     void automaticGroupingMatchesRecordedStatesAndAlerts() throws IOException {
@@ -54,17 +54,19 @@ class GroupingContractTest {
 
     private static List<Object> simulateStates(int seed, int valueFormat, boolean setsRunLabels) {
         List<Object> states = new ArrayList<>();
-        new RandomHistory(seed, VALUE_FORMATS.get(valueFormat), VALUE_FORMATS.get(valueFormat), setsRunLabels).simulate(10, evaluator -> {
-            JobEvaluation evaluation = evaluator.evaluate(RandomHistory.JOB);
-            states.add(evaluation.checks().stream()
-                    .map(check -> check.check().latestGroup().lastActivityNanos() + " " + evaluation.stateOf(check))
-                    .sorted()
-                    .toList());
-            states.add(JobProblems.of(evaluator).alerts().stream()
-                    .map(alert -> alert.cause() + " " + alert.since())
-                    .sorted()
-                    .toList());
-        });
+        new RandomHistory(seed, VALUE_FORMATS.get(valueFormat), VALUE_FORMATS.get(valueFormat), setsRunLabels)
+                .simulate(10, evaluator -> {
+                    JobEvaluation evaluation = evaluator.evaluate(RandomHistory.JOB);
+                    states.add(evaluation.checks().stream()
+                            .map(check ->
+                                    check.check().latestGroup().lastActivityNanos() + " " + evaluation.stateOf(check))
+                            .sorted()
+                            .toList());
+                    states.add(JobProblems.of(evaluator).alerts().stream()
+                            .map(alert -> alert.cause() + " " + alert.since())
+                            .sorted()
+                            .toList());
+                });
         return states;
     }
 

@@ -118,7 +118,8 @@ class HostSimulationTest {
         Supplier<String> suffix = () -> "-x" + (1000 + random.nextInt(9000));
         return switch (deployment) {
             case CRON_JOB -> simulateRun(job + suffix.get(), night);
-            case CRON_JOB_WITH_RETRIES -> IntStream.range(0, 2).allMatch(attempt -> simulateRun(job + suffix.get(), night));
+            case CRON_JOB_WITH_RETRIES ->
+                IntStream.range(0, 2).allMatch(attempt -> simulateRun(job + suffix.get(), night));
             case INDEXED_CRON_JOB -> simulateFleetRun(i -> job + "-" + i + suffix.get(), night);
             case DOCKER -> simulateRun(HexFormat.of().toHexDigits(random.nextLong(), 12), night);
             case NUMBERED -> simulateRun("pod-" + night, night);

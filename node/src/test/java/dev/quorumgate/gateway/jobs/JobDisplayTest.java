@@ -46,7 +46,8 @@ class JobDisplayTest {
         ping(0, "cleared/port/5433");
         ping(0, "cleared/port/5434");
 
-        assertThat(fetchJobPage("shared")).contains("has missed the schedule of rule 1", "severity info", "set run_labels");
+        assertThat(fetchJobPage("shared"))
+                .contains("has missed the schedule of rule 1", "severity info", "set run_labels");
         assertThat(fetchJobPage("merged")).contains("has merged several groups", "set run_labels");
         assertThat(fetchJobPage("cleared")).contains("has cleared the failure", "set run_labels");
         scene.server.applyRules(rule.formatted("run_labels: []"));
@@ -54,7 +55,8 @@ class JobDisplayTest {
                 .containsExactlyInAnyOrder(
                         "shared overdue", "merged overdue", "cleared failing, exit_code: exit code 1");
         assertThat(scene.scrapeSamples("quorumgate_job_problem")).noneMatch(alert -> alert.contains("info"));
-        assertThat(fetchJobPage("shared") + fetchJobPage("merged") + fetchJobPage("cleared")).doesNotContain("set run_labels");
+        assertThat(fetchJobPage("shared") + fetchJobPage("merged") + fetchJobPage("cleared"))
+                .doesNotContain("set run_labels");
     }
 
     @ParameterizedTest
@@ -161,12 +163,15 @@ class JobDisplayTest {
     }
 
     private void ping(int hoursAgo, String path) throws IOException {
-        assertThat(scene.backdate(hoursAgo + "H").get("/ping/job/" + path).text()).isEqualTo("OK");
+        assertThat(scene.backdate(hoursAgo + "H").get("/ping/job/" + path).text())
+                .isEqualTo("OK");
     }
 
     private long hoursSinceSuccess() throws IOException {
         return Duration.between(
-                        Instant.parse(scene.fetchJob("a").get("last_success_time").asText()), Instant.now())
+                        Instant.parse(
+                                scene.fetchJob("a").get("last_success_time").asText()),
+                        Instant.now())
                 .toHours();
     }
 

@@ -56,7 +56,8 @@ class JobFastPathsTest {
             }
             JobEvaluator evaluator =
                     new JobEvaluator(replica.view(), Permissions.ALL, now().plusSeconds(random.nextInt(9000)));
-            evaluator.reader()
+            evaluator
+                    .reader()
                     .scanJobs(
                             /* onlyProblems= */ false, (job, state, lastRunNanos) -> {
                                 seenStates.add(evaluator.evaluate(job).state());
@@ -191,7 +192,11 @@ class JobFastPathsTest {
                 .run(now());
 
         assertThat(Stream.of("pods", "builds", "hosts")
-                        .map(job -> replica.view().history().tombstones().tombstonesForJob(job).size()))
+                        .map(job -> replica.view()
+                                .history()
+                                .tombstones()
+                                .tombstonesForJob(job)
+                                .size()))
                 .containsExactly(22, 20, 30);
         assertThat(JobProblems.of(replica.view(), now()).alerts()).isNotEmpty().isEqualTo(before);
         assertThat(job("pods").expectation().map(Job.Expectation::origin)).contains(Job.Origin.PING);

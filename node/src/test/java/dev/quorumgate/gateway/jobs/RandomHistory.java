@@ -55,8 +55,7 @@ final class RandomHistory {
     private final boolean pings;
     private final Map<String, List<String>> parameters = new TreeMap<>();
 
-    RandomHistory(
-            int seed, IntFunction<String> senderFormat, IntFunction<String> runFormat, boolean setsRunLabels) {
+    RandomHistory(int seed, IntFunction<String> senderFormat, IntFunction<String> runFormat, boolean setsRunLabels) {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L); // similar seeds yield similar first numbers
         this.senderFormat = senderFormat;
         this.runFormat = runFormat;

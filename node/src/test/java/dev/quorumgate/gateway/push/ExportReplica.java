@@ -79,7 +79,8 @@ public final class ExportReplica implements StateReader {
     /** Returns the value of the metric's first series, or an empty message if the job has no such series. */
     public dev.quorumgate.proto.client.Metric total(String job, String name) {
         try {
-            MetricCursor series = latestView().family(GroupingKey.ofJob(job), name)
+            MetricCursor series = latestView()
+                    .family(GroupingKey.ofJob(job), name)
                     .map(stored -> stored.family().cursor())
                     .orElseGet(MetricCursor::new);
             return dev.quorumgate.proto.client.Metric.parseFrom(series.nextMetric() ? series.value() : new byte[0]);

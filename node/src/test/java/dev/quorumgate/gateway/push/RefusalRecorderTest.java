@@ -77,7 +77,9 @@ class RefusalRecorderTest {
 
         assertThat(server.log.refusalCount())
                 .isLessThan(105
-                        + 2 * (int) Duration.ofNanos(System.nanoTime() - startNanos).toSeconds());
+                        + 2
+                                * (int) Duration.ofNanos(System.nanoTime() - startNanos)
+                                        .toSeconds());
         assertThat(scene.getJson("jobs?state=failing").findValuesAsText("failing_group_count"))
                 .containsExactly("1", "20", "1");
     }

@@ -24,7 +24,8 @@ class AccessUserCheckTest {
             etl old | etl     | none       | false | "old" cannot authenticate
             etl     | etl ops | none       | false | "ops" gets 403
             """)
-    void explainsMismatchBetweenAccessRulesAndAuthentication(String access, String basicAuthUsers, String certificates, boolean locksOut, String message) {
+    void explainsMismatchBetweenAccessRulesAndAuthentication(
+            String access, String basicAuthUsers, String certificates, boolean locksOut, String message) {
         assertThat(newCheck(access).findProblems(Map.of("n1", authConfig(basicAuthUsers, certificates))))
                 .singleElement()
                 .satisfies(problem -> {
@@ -57,10 +58,14 @@ class AccessUserCheckTest {
     void lockoutNeedsReconfirmationOnlyIfUsersChange() {
         Map<String, AuthenticationConfig> authConfigs = Map.of("n1", NO_AUTH);
 
-        assertThat(newCheck("etl").introducesLockout(newCheck(null), authConfigs)).isTrue();
-        assertThat(newCheck("etl").introducesLockout(newCheck("etl *"), authConfigs)).isTrue();
-        assertThat(newCheck("etl ops").introducesLockout(newCheck("ops etl"), authConfigs)).isFalse();
-        assertThat(newCheck(null).introducesLockout(newCheck("etl"), authConfigs)).isFalse();
+        assertThat(newCheck("etl").introducesLockout(newCheck(null), authConfigs))
+                .isTrue();
+        assertThat(newCheck("etl").introducesLockout(newCheck("etl *"), authConfigs))
+                .isTrue();
+        assertThat(newCheck("etl ops").introducesLockout(newCheck("ops etl"), authConfigs))
+                .isFalse();
+        assertThat(newCheck(null).introducesLockout(newCheck("etl"), authConfigs))
+                .isFalse();
     }
 
     private static AccessUserCheck newCheck(@Nullable String users) {

@@ -117,6 +117,7 @@ class IneffectiveSettingsTest {
     }
 
     private List<String> warnings(String settings) throws InvalidRulesException {
-        return IneffectiveSettings.findWarnings(RulesParser.parse("rules: [{match: 'zone=\"eu\"', " + settings + "}]"), view);
+        return IneffectiveSettings.findWarnings(
+                RulesParser.parse("rules: [{match: 'zone=\"eu\"', " + settings + "}]"), view);
     }
 }

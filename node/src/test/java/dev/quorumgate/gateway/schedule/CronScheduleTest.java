@@ -40,7 +40,9 @@ class CronScheduleTest {
 
     @Test
     void graceStartsAtSecondOccurrenceInDstOverlap() {
-        DueTime due = schedule("30 2 * * *").nextDueTime(parseEpochSecond("10-30T02:30+02")).withGrace(Optional.of(Duration.ofMinutes(5)));
+        DueTime due = schedule("30 2 * * *")
+                .nextDueTime(parseEpochSecond("10-30T02:30+02"))
+                .withGrace(Optional.of(Duration.ofMinutes(5)));
 
         assertThat(due.overdue()).isEqualTo(parseEpochSecond("10-31T02:35+01"));
         assertThat(due.isOverdue(due.overdueAt())).isFalse();
@@ -52,8 +54,8 @@ class CronScheduleTest {
         DueTime due = schedule("30 2 25-31 3 */7").nextDueTime(parseEpochSecond("01-01T00:00+01"));
 
         assertThat(due.expected())
-                .isGreaterThan(
-                        parseEpochSecond("01-01T00:00+01") + Duration.ofDays(200 * 365).toSeconds());
+                .isGreaterThan(parseEpochSecond("01-01T00:00+01")
+                        + Duration.ofDays(200 * 365).toSeconds());
     }
 
     @Test

@@ -90,7 +90,9 @@ class CronTest {
             0 0 31 apr,jun *       | does not occur
             """)
     void rejectsInvalidExpressionWithExplanation(String expression, String message) {
-        assertThatIllegalArgumentException().isThrownBy(() -> Cron.parse(expression)).withMessageContaining(message);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> Cron.parse(expression))
+                .withMessageContaining(message);
     }
 
     @Test

@@ -115,7 +115,9 @@ class CroniterTest {
                 expressions.stream().map(text -> text + suffix).toList());
         ProcessBuilder python = new ProcessBuilder("python3", "-B", "-c", SCRIPT).redirectInput(input.toFile());
         python.environment().put("PYTHONPATH", library);
-        assertThat(runProcess(python)).as(Files.readString(directory.resolve("err"))).isTrue();
+        assertThat(runProcess(python))
+                .as(Files.readString(directory.resolve("err")))
+                .isTrue();
 
         SoftAssertions softly = new SoftAssertions();
         try (var lines = Files.newBufferedReader(directory.resolve("out"), UTF_8)) {
@@ -141,7 +143,8 @@ class CroniterTest {
         LocalDate first = LocalDate.of(FIRST_YEAR, 1, 1);
         long end = first.plusYears(YEARS).atStartOfDay(schedule.zone()).toEpochSecond();
         List<String> times = new ArrayList<>();
-        for (DueTime due = schedule.nextOccurrence(first.atStartOfDay(schedule.zone()).toEpochSecond());
+        for (DueTime due = schedule.nextOccurrence(
+                        first.atStartOfDay(schedule.zone()).toEpochSecond());
                 due.expected() < end;
                 due = schedule.nextOccurrence(due.expected())) {
             times.add(due.expected() + "-" + due.latest());

@@ -1,8 +1,8 @@
 package dev.quorumgate.gateway.schedule;
 
-import static dev.quorumgate.gateway.schedule.SimulatedJob.fixedDelayScheduler;
-import static dev.quorumgate.gateway.schedule.SimulatedJob.cron;
 import static dev.quorumgate.gateway.schedule.SimulatedJob.ciScheduler;
+import static dev.quorumgate.gateway.schedule.SimulatedJob.cron;
+import static dev.quorumgate.gateway.schedule.SimulatedJob.fixedDelayScheduler;
 
 import java.time.DayOfWeek;
 import java.time.LocalDate;
@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
  * on the hardware.
  *
  * <p>A job is evaluated before each push, and being overdue counts as a false alarm. No false alarm is allowed after
- * the learning phase of 22 days and at least 13 runs. Each {@link Scenario} limits the false alarms in that phase, and the
- * detection delay.
+ * the learning phase of 22 days and at least 13 runs. Each {@link Scenario} limits the false alarms in that phase, and
+ * the detection delay.
  *
  * <p>The long test prints a table. "While learning" is the maximum number of false alarms per job, and "later" is the
  * sum over all jobs. "Noticed after" is the median time from a missed run to the alarm, and the next column is the 99th
@@ -77,12 +77,14 @@ class ScheduleSimulationTest {
                     1,
                     20 * MINUTE),
             new Scenario("twice a day", SimulatedJob.of(cron("0 6,18 * * *"), 10 * MINUTE), 12, 0, 2 * HOUR),
-            new Scenario("at 9 and 17 on weekdays", SimulatedJob.of(cron("0 9,17 * * 1-5"), 10 * MINUTE), 12, 0, 2 * HOUR),
+            new Scenario(
+                    "at 9 and 17 on weekdays", SimulatedJob.of(cron("0 9,17 * * 1-5"), 10 * MINUTE), 12, 0, 2 * HOUR),
             new Scenario("nightly", SimulatedJob.of(cron("30 2 * * *"), 10 * MINUTE), 24, 0, 4 * HOUR),
             new Scenario("nightly, takes up to 3 hours", SimulatedJob.of(cron("0 1 * * *"), 3 * HOUR), 24, 0, 9 * HOUR),
             new Scenario("nightly, 20 hosts", new SimulatedJob(cron("0 3 * * *"), 30 * MINUTE, 20, 1), 3, 0, 4 * HOUR),
             new Scenario("nightly, 3 pushes", new SimulatedJob(cron("0 3 * * *"), 10 * MINUTE, 1, 3), 12, 0, 4 * HOUR),
-            new Scenario("nightly, 4 hosts with 3 pushes", new SimulatedJob(cron("0 3 * * *"), HOUR, 4, 3), 6, 3, 5 * HOUR),
+            new Scenario(
+                    "nightly, 4 hosts with 3 pushes", new SimulatedJob(cron("0 3 * * *"), HOUR, 4, 3), 6, 3, 5 * HOUR),
             new Scenario("weekdays", SimulatedJob.of(cron("0 3 * * 1-5"), 10 * MINUTE), 24, 0, 4 * HOUR),
             new Scenario(
                     "Monday, Wednesday and Friday",
@@ -99,7 +101,12 @@ class ScheduleSimulationTest {
                     7 * HOUR),
             new Scenario("weekly", SimulatedJob.of(cron("47 6 * * 7"), HOUR), 24, 0, 23 * HOUR),
             new Scenario("weekly, 10 hosts", new SimulatedJob(cron("0 4 * * 6"), 30 * MINUTE, 10, 1), 12, 0, 23 * HOUR),
-            new Scenario("1st and 15th", SimulatedJob.of(cron("0 3 1,15 * *"), 10 * MINUTE), INFREQUENT_JOB_COUNT, 0, 6 * DAY),
+            new Scenario(
+                    "1st and 15th",
+                    SimulatedJob.of(cron("0 3 1,15 * *"), 10 * MINUTE),
+                    INFREQUENT_JOB_COUNT,
+                    0,
+                    6 * DAY),
             new Scenario("monthly", SimulatedJob.of(cron("52 6 1 * *"), HOUR), INFREQUENT_JOB_COUNT, 0, 5 * DAY),
             new Scenario(
                     "first Sunday of the month",
@@ -175,7 +182,11 @@ class ScheduleSimulationTest {
         for (Scenario scenario : SCENARIOS) {
             if (scenario.jobs > 1) {
                 SimulatedJob.Statistics stats = new SimulatedJob.Statistics();
-                scenario.job.run(from, from.plusDays(scenario.jobs == INFREQUENT_JOB_COUNT ? 730 : 42), seededRandom(scenario), stats);
+                scenario.job.run(
+                        from,
+                        from.plusDays(scenario.jobs == INFREQUENT_JOB_COUNT ? 730 : 42),
+                        seededRandom(scenario),
+                        stats);
                 assertFalseAlarmLimits(scenario, stats, softly);
             }
         }
@@ -223,7 +234,8 @@ class ScheduleSimulationTest {
         return new Random(scenario.name.hashCode());
     }
 
-    private static void assertFalseAlarmLimits(Scenario scenario, SimulatedJob.Statistics stats, SoftAssertions softly) {
+    private static void assertFalseAlarmLimits(
+            Scenario scenario, SimulatedJob.Statistics stats, SoftAssertions softly) {
         softly.assertThat(stats.earlyAlarmsMax)
                 .as("%s: false alarms while learning", scenario.name)
                 .isLessThanOrEqualTo(scenario.earlyAlarmsMax);

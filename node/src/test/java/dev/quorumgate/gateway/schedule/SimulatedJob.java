@@ -116,7 +116,8 @@ record SimulatedJob(Scheduler scheduler, int delay, int hosts, int pushes) {
         for (Push push : allPushes.subList(1, allPushes.size())) {
             boolean isLearning = push.run < 13 || push.time < history.firstPushSeconds() + 22 * DAY;
             // A gap within the minimum tolerance is never overdue. Skipping its evaluation saves much time.
-            boolean isWithinTolerance = push.run == previous.run && push.time - previous.time <= DueTime.toleranceFor(0);
+            boolean isWithinTolerance =
+                    push.run == previous.run && push.time - previous.time <= DueTime.toleranceFor(0);
             Optional<LearnedSchedule> schedule = isWithinTolerance ? Optional.empty() : LearnedSchedule.of(history);
             long overdue = schedule.isEmpty()
                     ? Long.MAX_VALUE

@@ -22,7 +22,9 @@ class Crc32CombinationTest {
         int split = random.nextInt(bytes.length + 1);
 
         int combined = Crc32Combination.combine(
-                crc(bytes, 0, split), crc(bytes, split, bytes.length), Crc32Combination.computeShiftFactor(bytes.length - split));
+                crc(bytes, 0, split),
+                crc(bytes, split, bytes.length),
+                Crc32Combination.computeShiftFactor(bytes.length - split));
 
         assertThat(combined).isEqualTo(crc(bytes, 0, bytes.length));
     }

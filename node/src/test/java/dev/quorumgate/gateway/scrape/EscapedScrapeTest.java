@@ -38,7 +38,8 @@ class EscapedScrapeTest {
     void keepsFirstFamilyWhenEscapedNamesCollide() throws IOException {
         TestGateway gateway = new TestGateway().push("a", "{\"m/n\"} 1\n{\"m.n\"} 2\n");
 
-        assertThat(scrapeLines(gateway, UNDERSCORES)).containsExactly("# TYPE m_n untyped", "m_n{instance=\"\",job=\"a\"} 2");
+        assertThat(scrapeLines(gateway, UNDERSCORES))
+                .containsExactly("# TYPE m_n untyped", "m_n{instance=\"\",job=\"a\"} 2");
         assertThat(scrapeLines(gateway, TestGateway.TEXT + ";escaping=values"))
                 .contains("U__m_2e_n{instance=\"\",job=\"a\"} 2", "U__m_2f_n{instance=\"\",job=\"a\"} 1");
     }
@@ -94,7 +95,8 @@ class EscapedScrapeTest {
     void omitsSeriesWhoseLabelEscapesToMetricNameLabel() throws IOException {
         TestGateway gateway = new TestGateway().push("a", "m{\".-name..\"=\"evil\"} 1\nn 1\n");
 
-        assertThat(scrapeLines(gateway, UNDERSCORES)).containsExactly("# TYPE n untyped", "n{instance=\"\",job=\"a\"} 1");
+        assertThat(scrapeLines(gateway, UNDERSCORES))
+                .containsExactly("# TYPE n untyped", "n{instance=\"\",job=\"a\"} 1");
     }
 
     @ParameterizedTest(name = "{0} by {1}")

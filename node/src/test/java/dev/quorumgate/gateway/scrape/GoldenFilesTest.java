@@ -28,7 +28,11 @@ class GoldenFilesTest {
 
     @BeforeAll
     static void push() throws IOException {
-        gateway = new TestGateway().push(TestPushes.key("golden"), TestGateway.DELIMITED, RoundTripTest.encodeFamilies(readPushedFamilies()));
+        gateway = new TestGateway()
+                .push(
+                        TestPushes.key("golden"),
+                        TestGateway.DELIMITED,
+                        RoundTripTest.encodeFamilies(readPushedFamilies()));
     }
 
     static Stream<Arguments> goldenFiles() {

@@ -30,7 +30,8 @@ class OpenMetricsScrapeTest {
     void usesOpenMetricsForRepresentableMetrics(String name, String body) throws IOException {
         TestGateway gateway = new TestGateway().push("a", semicolonsToNewlines(body));
 
-        assertThat(gateway.newScrape(TestGateway.OPENMETRICS).format().encoding()).isEqualTo(Encoding.OPENMETRICS);
+        assertThat(gateway.newScrape(TestGateway.OPENMETRICS).format().encoding())
+                .isEqualTo(Encoding.OPENMETRICS);
         assertThat(gateway.scrapeText(TestGateway.OPENMETRICS)).endsWith("\n# EOF\n");
     }
 
@@ -60,7 +61,8 @@ class OpenMetricsScrapeTest {
             half an observation                        | # TYPE h histogram;h_bucket{le="1"} 0.5;h_sum 1;h_count 0.5
             """)
     void fallsBackToTextForUnrepresentableMetrics(String name, String body) throws IOException {
-        TestGateway gateway = new TestGateway().push("a", semicolonsToNewlines(body)).push("b", "fine 1\n");
+        TestGateway gateway =
+                new TestGateway().push("a", semicolonsToNewlines(body)).push("b", "fine 1\n");
         String accept = TestGateway.OPENMETRICS + ";escaping=dots";
 
         assertThat(gateway.newScrape(accept).format())
@@ -80,7 +82,8 @@ class OpenMetricsScrapeTest {
         TestGateway gateway = new TestGateway().push("b", semicolonsToNewlines(otherBody + ";# EOF"));
         assertThat(gateway.scrapeText(PROMETHEUS_3)).endsWith("# EOF\n");
 
-        String scrape = gateway.push("a", semicolonsToNewlines("# TYPE rows counter;rows 1")).scrapeText(PROMETHEUS_3);
+        String scrape = gateway.push("a", semicolonsToNewlines("# TYPE rows counter;rows 1"))
+                .scrapeText(PROMETHEUS_3);
 
         assertThat(scrape).contains("# TYPE rows " + type + "\n");
         assertThat(scrape.contains("# {id=")).isEqualTo(otherBody.contains("# {id="));
@@ -105,9 +108,13 @@ class OpenMetricsScrapeTest {
     @Test
     void gaugeHistogramKeepsPushedNamesInBothTextFormats() throws IOException {
         TestGateway gateway = new TestGateway()
-                .push("a", semicolonsToNewlines("# TYPE w gaugehistogram;w_bucket{le=\"+Inf\"} 5;w_gcount 5;w_gsum 42;# EOF"));
+                .push(
+                        "a",
+                        semicolonsToNewlines(
+                                "# TYPE w gaugehistogram;w_bucket{le=\"+Inf\"} 5;w_gcount 5;w_gsum 42;# EOF"));
 
-        assertThat(gateway.newScrape(TestGateway.OPENMETRICS).format().encoding()).isEqualTo(Encoding.OPENMETRICS);
+        assertThat(gateway.newScrape(TestGateway.OPENMETRICS).format().encoding())
+                .isEqualTo(Encoding.OPENMETRICS);
         for (String accept : List.of(TestGateway.OPENMETRICS, TestGateway.TEXT)) {
             assertThat(gateway.scrapeText(accept).lines().filter(line -> line.startsWith("w")))
                     .containsExactly(

@@ -64,7 +64,8 @@ final class RandomFamilies {
         }
         return switch (type) {
             case COUNTER -> metric.setCounter(randomCounter()).build();
-            case GAUGE -> metric.setGauge(Gauge.newBuilder().setValue(randomValue())).build();
+            case GAUGE ->
+                metric.setGauge(Gauge.newBuilder().setValue(randomValue())).build();
             case UNTYPED ->
                 metric.setUntyped(Untyped.newBuilder().setValue(randomValue())).build();
             case SUMMARY -> metric.setSummary(randomSummary()).build();

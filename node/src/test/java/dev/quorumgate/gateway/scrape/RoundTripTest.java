@@ -40,9 +40,11 @@ class RoundTripTest {
 
         byte[] scraped = first.scrape(TestGateway.DELIMITED + UTF8);
 
-        assertThat(parseFamilies(scraped).stream().filter(family -> !family.getName().startsWith("push_")))
-                .containsExactlyInAnyOrderElementsOf(
-                        pushed.stream().map(family -> withGroupingLabels(family, "a")).toList());
+        assertThat(parseFamilies(scraped).stream()
+                        .filter(family -> !family.getName().startsWith("push_")))
+                .containsExactlyInAnyOrderElementsOf(pushed.stream()
+                        .map(family -> withGroupingLabels(family, "a"))
+                        .toList());
         assertThat(gatewayWithPush(TestGateway.DELIMITED, scraped).scrape(TestGateway.DELIMITED + UTF8))
                 .isEqualTo(scraped);
     }

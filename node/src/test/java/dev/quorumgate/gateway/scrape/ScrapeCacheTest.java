@@ -135,7 +135,8 @@ class ScrapeCacheTest {
         PushedFamily[] families = IntStream.range(0, otherFamilies)
                 .mapToObj(i -> TestPushes.gaugeWithHelp("other" + i, "", TestPushes.metric(0)))
                 .toArray(PushedFamily[]::new);
-        StateView before = applyCommand(applyCommand(StateView.EMPTY, TestPushes.put(TestPushes.key("j0"), families)), push(0, 1, 1));
+        StateView before = applyCommand(
+                applyCommand(StateView.EMPTY, TestPushes.put(TestPushes.key("j0"), families)), push(0, 1, 1));
         StateView after = applyCommand(before, push(0, 1, 2));
 
         for (StateView view : List.of(before, after, before, after)) {
@@ -191,8 +192,8 @@ class ScrapeCacheTest {
                 .allMatch(
                         family,
                         family.type(),
-                        block ->
-                                chunks.add(Objects.requireNonNull(block.cacheEntry().findChunk(GZIPPED_TEXT, 0))));
+                        block -> chunks.add(
+                                Objects.requireNonNull(block.cacheEntry().findChunk(GZIPPED_TEXT, 0))));
         return chunks;
     }
 

@@ -156,7 +156,8 @@ class ScrapeTest {
     void mergesNodeAndPushedFamiliesByName() throws IOException {
         push(TestPushes.key("a"), gauge("b", 1), gauge("d", 2), gaugeWithHelp("e", "pushed", 3));
 
-        String text = scrapeText(List.of(nodeFamily("a", "1"), nodeFamily("d", "2"), nodeFamily("e", "3"), nodeFamily("z", "4")));
+        String text = scrapeText(
+                List.of(nodeFamily("a", "1"), nodeFamily("d", "2"), nodeFamily("e", "3"), nodeFamily("z", "4")));
 
         assertThat(linesWithoutPrefix("push_", text))
                 .containsExactly(
@@ -258,7 +259,9 @@ class ScrapeTest {
             }
             // Gauge samples are identical in OpenMetrics and text.
             assertThat(linesWithoutPrefix(
-                            "#", decodeUtf8(render(new Scrape(view, nodeFamilies, OPENMETRICS, cache), Compression.IDENTITY))))
+                            "#",
+                            decodeUtf8(
+                                    render(new Scrape(view, nodeFamilies, OPENMETRICS, cache), Compression.IDENTITY))))
                     .isEqualTo(linesWithoutPrefix("#", decodeUtf8(plain)));
             assertThat(gunzip(render(new Scrape(view, nodeFamilies, PROTOBUF, cache), Compression.GZIP)))
                     .isEqualTo(render(new Scrape(view, nodeFamilies, PROTOBUF, cache), Compression.IDENTITY));
@@ -300,8 +303,8 @@ class ScrapeTest {
         push(TestPushes.key("a"), gaugeWithHelp("m", "help", 5), gauge("n", 1));
         push(TestPushes.key("b"), gaugeWithHelp("m", "help", 6));
 
-        List<dev.quorumgate.proto.client.MetricFamily> families =
-                parseFamilies(render(new Scrape(view, List.of(nodeFamily("m", "1")), PROTOBUF, cache), Compression.IDENTITY));
+        List<dev.quorumgate.proto.client.MetricFamily> families = parseFamilies(
+                render(new Scrape(view, List.of(nodeFamily("m", "1")), PROTOBUF, cache), Compression.IDENTITY));
 
         dev.quorumgate.proto.client.MetricFamily m = families.get(0);
         assertThat(m.getName()).isEqualTo("m");

@@ -43,7 +43,8 @@ class LastBackupTest {
             }
         };
 
-        assertThatIOException().isThrownBy(() -> backup.withTimeRecording(SOURCE).writeTo(broken, false));
+        assertThatIOException()
+                .isThrownBy(() -> backup.withTimeRecording(SOURCE).writeTo(broken, false));
 
         assertThat(backup.time()).isEmpty();
     }

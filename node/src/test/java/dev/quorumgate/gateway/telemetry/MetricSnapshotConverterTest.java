@@ -46,8 +46,8 @@ class MetricSnapshotConverterTest {
 
         assertThat(formatMetrics(registry.scrape(), Optional.of(new Label("instance", "n1"))))
                 .containsExactly("GAUGE g {a=\"1\",instance=\"n1\",z=\"2\"} 5.0");
-        assertThat(formatMetrics(List.of(
-                        new MetricSnapshotConverter(Optional.of(new Label("instance", "n1"))).buildGaugeFamily("s", "Stale.", 1))))
+        assertThat(formatMetrics(List.of(new MetricSnapshotConverter(Optional.of(new Label("instance", "n1")))
+                        .buildGaugeFamily("s", "Stale.", 1))))
                 .containsExactly("GAUGE s \"Stale.\" {instance=\"n1\"} 1.0");
     }
 
@@ -71,7 +71,8 @@ class MetricSnapshotConverterTest {
         Summary summary = Summary.builder().name("s").quantile(0.5).register(registry);
         summary.observe(4);
 
-        assertThat(formatMetrics(registry.scrape(), Optional.empty())).containsExactly("SUMMARY s {} count=1 sum=4.0 0.5=4.0");
+        assertThat(formatMetrics(registry.scrape(), Optional.empty()))
+                .containsExactly("SUMMARY s {} count=1 sum=4.0 0.5=4.0");
     }
 
     @Test

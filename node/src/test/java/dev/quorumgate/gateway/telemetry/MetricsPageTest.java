@@ -64,7 +64,8 @@ class MetricsPageTest {
     /** Guards against gaps in the generated table, which would silently omit a metric that has no data. */
     @Test
     void fixtureExposesEveryMetricInSourceCode(@TempDir Path storage) throws IOException {
-        List<String> exposedNames = collectFamilies(storage).stream().map(MetricFamily::name).toList();
+        List<String> exposedNames =
+                collectFamilies(storage).stream().map(MetricFamily::name).toList();
         List<String> declaredNames = new ArrayList<>();
         try (Stream<Path> sources = Files.list(SOURCES)) {
             for (Path source : sources.toList()) {
@@ -72,7 +73,9 @@ class MetricsPageTest {
             }
         }
 
-        assertThat(declaredNames).isNotEmpty().allMatch(name -> exposedNames.stream().anyMatch(each -> each.startsWith(name)));
+        assertThat(declaredNames)
+                .isNotEmpty()
+                .allMatch(name -> exposedNames.stream().anyMatch(each -> each.startsWith(name)));
     }
 
     private static String formatRow(MetricFamily family) throws IOException {
@@ -88,7 +91,8 @@ class MetricsPageTest {
 
     private static List<MetricFamily> collectFamilies(Path storage) throws IOException {
         try (JobFixture scene = new JobFixture(TestServer.builder())) {
-            TestServer server = scene.backdate("9H").applyRules("rules: [{match: '{}', expected_every: 1h, max_groups: 9}]");
+            TestServer server =
+                    scene.backdate("9H").applyRules("rules: [{match: '{}', expected_every: 1h, max_groups: 9}]");
             assertThat(server.get("/ping/job/late").status()).isEqualTo(200);
             assertThat(scene.backdate("1M").get("/ping/job/broken/1").status()).isEqualTo(200);
             NodeMetrics metrics = server.metrics;
@@ -97,7 +101,9 @@ class MetricsPageTest {
             registerClusterMetrics(metrics);
             metrics.recordRequest(200, "push", "put");
             metrics.observePush("put", 1, 1);
-            return Stream.concat(metrics.collect().stream(), Stream.of(metrics.buildStalenessGauge(false), metrics.buildWebInfoGauge("/")))
+            return Stream.concat(
+                            metrics.collect().stream(),
+                            Stream.of(metrics.buildStalenessGauge(false), metrics.buildWebInfoGauge("/")))
                     .filter(family -> NAME.matcher(family.name()).matches())
                     .sorted(Comparator.comparing(MetricFamily::name))
                     .toList();

@@ -46,7 +46,8 @@ class NodeMetricsTest {
 
     @Test
     void unreachableNonVoterDoesNotReduceFailureTolerance() throws IOException {
-        assertThat(reportedTolerance(3, RaftStatus.Role.LEADER, follower("n2", 1), follower("n3", 1), follower("n4", 99)))
+        assertThat(reportedTolerance(
+                        3, RaftStatus.Role.LEADER, follower("n2", 1), follower("n3", 1), follower("n4", 99)))
                 .contains(1.0);
     }
 
@@ -59,7 +60,8 @@ class NodeMetricsTest {
     void reportsWhenEachCertificateExpires() throws IOException {
         metrics.registerCertificateExpiry(() -> Map.of("nodes", Instant.ofEpochSecond(1_900_000_000)));
 
-        Metric metric = firstSeries("quorumgate_certificate_expiry_timestamp_seconds").orElseThrow();
+        Metric metric =
+                firstSeries("quorumgate_certificate_expiry_timestamp_seconds").orElseThrow();
 
         assertThat(metric.getLabelList()).singleElement().satisfies(label -> {
             assertThat(label.getName()).isEqualTo("use");

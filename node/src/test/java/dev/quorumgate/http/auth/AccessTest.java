@@ -80,7 +80,9 @@ class AccessTest {
                 "/api/v2/jobs",
                 "/api/v2/refused-pushes",
                 "/api/v2/trash")) {
-            assertThat(server.get(path, authHeader("prometheus")).text()).as(path).contains("etl-1", "payroll");
+            assertThat(server.get(path, authHeader("prometheus")).text())
+                    .as(path)
+                    .contains("etl-1", "payroll");
             assertThat(server.get(path, authHeader("etl")).text())
                     .as(path)
                     .contains("etl-1")
@@ -88,7 +90,8 @@ class AccessTest {
             assertThat(server.get(path, authHeader("guest")).status()).as(path).isEqualTo(403);
         }
         for (String path : List.of("/group", "/group.txt")) {
-            assertThat(server.get(path + "?job=payroll&zone=eu", authHeader("etl")).status())
+            assertThat(server.get(path + "?job=payroll&zone=eu", authHeader("etl"))
+                            .status())
                     .isEqualTo(404);
         }
         assertThat(server.get("/-/ready", authHeader("guest")).status()).isEqualTo(200);
@@ -109,8 +112,11 @@ class AccessTest {
             }
         }
 
-        assertThat(server.get("/api/v2/jobs", authHeader("ops")).text()).isEqualTo(jobs).contains("failing");
-        assertThat(server.get("/api/v2/refused-pushes?job=payroll", authHeader("ops")).text())
+        assertThat(server.get("/api/v2/jobs", authHeader("ops")).text())
+                .isEqualTo(jobs)
+                .contains("failing");
+        assertThat(server.get("/api/v2/refused-pushes?job=payroll", authHeader("ops"))
+                        .text())
                 .contains("\"zone\":\"bad\"");
     }
 
@@ -153,7 +159,8 @@ class AccessTest {
         server.applyRules("access: [{user: guest, may: [delete]}]");
 
         Reply dryRun = server.delete("/api/v2/groups?all=true&dry_run=true", authHeader("guest"));
-        Reply wrongCount = server.delete("/api/v2/groups?match=job=%22payroll%22&expected_count=7", authHeader("guest"));
+        Reply wrongCount =
+                server.delete("/api/v2/groups?match=job=%22payroll%22&expected_count=7", authHeader("guest"));
 
         assertThat(dryRun.status()).isEqualTo(403);
         assertThat(wrongCount.text()).contains("nothing was deleted");
@@ -165,7 +172,8 @@ class AccessTest {
                     .isEqualTo(wrongCount.text());
         }
 
-        server.applyRules("access: [{user: guest, may: [delete]}, {user: guest, match: 'job=\"etl-1\"', may: [scrape]}]");
+        server.applyRules(
+                "access: [{user: guest, may: [delete]}, {user: guest, match: 'job=\"etl-1\"', may: [scrape]}]");
         assertThat(server.delete("/api/v2/groups?all=true&dry_run=true", authHeader("guest"))
                         .text())
                 .contains("etl-1", "\"partial\":true")
@@ -178,7 +186,9 @@ class AccessTest {
                 + "rules: [{match: '{job=\"payday\"}', schedule: '@daily'}, {match: '{job=\"etl-1\"}', grace: 5m}]\n");
 
         for (String path : List.of("/", "/rules", "/api/v2/jobs")) {
-            assertThat(server.get(path, authHeader("prometheus")).text()).as(path).contains("etl-1", "payday");
+            assertThat(server.get(path, authHeader("prometheus")).text())
+                    .as(path)
+                    .contains("etl-1", "payday");
             assertThat(server.get(path, authHeader("etl")).text())
                     .as(path)
                     .contains("etl-1")
@@ -190,7 +200,8 @@ class AccessTest {
     void deniedPushReturns503InsteadOf403WithoutQuorum() throws IOException {
         server.log.failReads(new ReadUnavailableException("no leader"));
 
-        assertThat(server.put("/metrics/job/payroll", "m 1\n", authHeader("etl")).status())
+        assertThat(server.put("/metrics/job/payroll", "m 1\n", authHeader("etl"))
+                        .status())
                 .isEqualTo(503);
     }
 
@@ -214,13 +225,15 @@ class AccessTest {
         "prometheus, DELETE, /api/v2/groups?all=true, delete",
         "prometheus, POST, /api/v2/trash/restore?all=true, delete"
     })
-    void forbiddenResponseNamesMissingPermission(String user, String method, String path, String permission) throws IOException {
+    void forbiddenResponseNamesMissingPermission(String user, String method, String path, String permission)
+            throws IOException {
         long hashBefore = server.log.latestView().position().stateHash();
 
         Reply reply = server.request(method, path, "", authHeader(user));
 
         assertThat(reply.status()).isEqualTo(403);
-        assertThat(reply.text().replace("\\", "")).contains("user \"" + user + "\" lacks the right \"" + permission + "\"");
+        assertThat(reply.text().replace("\\", ""))
+                .contains("user \"" + user + "\" lacks the right \"" + permission + "\"");
         assertThat(server.log.latestView().position().stateHash()).isEqualTo(hashBefore);
         assertThat(server.request(method, path, "", authHeader("ops")).status()).isIn(200, 202);
     }
@@ -244,13 +257,16 @@ class AccessTest {
                             "[action=restore-series, user=etl, result=done, count=1");
         }
         assertThat(server.get("/api/v2/trash", authHeader("etl")).text()).doesNotContain("payroll");
-        assertThat(server.get("/group?job=etl-1&zone=eu", authHeader("etl")).text()).contains("data-delete-metric");
-        assertThat(server.get("/group?job=etl-1&zone=eu", authHeader("prometheus")).text())
+        assertThat(server.get("/group?job=etl-1&zone=eu", authHeader("etl")).text())
+                .contains("data-delete-metric");
+        assertThat(server.get("/group?job=etl-1&zone=eu", authHeader("prometheus"))
+                        .text())
                 .doesNotContain("data-delete");
 
         server.applyRules("access: [{user: guest, may: [delete]}]");
         for (String parameter : List.of("&dry_run=true", "&expected_count=7")) {
-            assertThat(server.delete(payroll + parameter, authHeader("guest")).text()).contains("lacks the right", "scrape");
+            assertThat(server.delete(payroll + parameter, authHeader("guest")).text())
+                    .contains("lacks the right", "scrape");
         }
     }
 
@@ -314,8 +330,10 @@ class AccessTest {
                 directory.resolve("tls.yml"),
                 TestCertificates.serverTlsConfig("ec") + "  client_auth_type: " + type + "\n  client_ca_file: "
                         + TestCertificates.certificate("ca"));
-        try (TestServer tls =
-                TestServer.builder().webConfig(config).start().applyRules("access: [{user: '" + user + "', may: scrape}]")) {
+        try (TestServer tls = TestServer.builder()
+                .webConfig(config)
+                .start()
+                .applyRules("access: [{user: '" + user + "', may: scrape}]")) {
             for (String version : List.of("1.1", "2")) {
                 assertThat(Curl.get(
                                         tls,

@@ -55,7 +55,11 @@ class CorsTest {
 
     @BeforeAll
     static void start() throws IOException {
-        unsecured = TestServer.builder().corsOrigin(SHOP).enableAdminApi().enableLifecycleApi().start();
+        unsecured = TestServer.builder()
+                .corsOrigin(SHOP)
+                .enableAdminApi()
+                .enableLifecycleApi()
+                .start();
         secured = builderForAllOrigins("users.yml", USERS).start();
     }
 
@@ -113,7 +117,8 @@ class CorsTest {
     void doesNotChangeCorsHeadersOfReadEndpoints() throws IOException {
         assertThat(corsHeaders(unsecured.get("/metrics", FROM_SHOP))).isEmpty();
         assertThat(corsHeaders(unsecured.get("/api/v2/groups", FROM_SHOP))).isEmpty();
-        assertThat(unsecured.get("/api/v1/metrics", FROM_SHOP).header(ALLOW_ORIGIN)).isEqualTo("*");
+        assertThat(unsecured.get("/api/v1/metrics", FROM_SHOP).header(ALLOW_ORIGIN))
+                .isEqualTo("*");
         assertThat(sendPreflight(unsecured, "PUT", "/api/v1/admin/wipe", SHOP).header("Access-Control-Allow-Methods"))
                 .isEqualTo("GET, POST, DELETE, OPTIONS");
     }
@@ -122,7 +127,8 @@ class CorsTest {
     void addsCorsHeadersToPushResponsesOfAnyStatus() throws IOException {
         String pushes = "{\"pushes\": [{\"labels\": {\"job\": \"b\"}, \"method\": \"PUT\", \"body\": \"m 1\\n\"}]}";
         assertCorsResponse(200, unsecured.put(GROUP, "m 1\n", FROM_SHOP, CROSS_SITE));
-        assertCorsResponse(200, unsecured.post("/api/v2/push", pushes, FROM_SHOP, CROSS_SITE, "Content-Type: application/json"));
+        assertCorsResponse(
+                200, unsecured.post("/api/v2/push", pushes, FROM_SHOP, CROSS_SITE, "Content-Type: application/json"));
         assertCorsResponse(400, unsecured.post(GROUP, "m one\n", FROM_SHOP));
         assertCorsResponse(401, secured.post(GROUP, "m 1\n", FROM_SHOP));
         assertCorsResponse(413, unsecured.post(GROUP, "#".repeat(TestServer.BODY_BYTES_MAX + 1), FROM_SHOP));
@@ -244,7 +250,8 @@ class CorsTest {
                 .webConfig(Files.writeString(directory.resolve(file), webConfig));
     }
 
-    private static Reply sendPreflight(TestServer server, String method, String target, String origin) throws IOException {
+    private static Reply sendPreflight(TestServer server, String method, String target, String origin)
+            throws IOException {
         return server.request("OPTIONS", target, "", "Origin: " + origin, "Access-Control-Request-Method: " + method);
     }
 

@@ -49,7 +49,11 @@ class PasswordVerifierTest {
     void rejectsUnknownUserAtSameBcryptCost() throws Exception {
         assertThat(check("nobody", "right").get()).isEqualTo(PasswordVerifier.Result.WRONG);
 
-        assertThat(comparedHashes).singleElement().asString().startsWith("$2y$07$").hasSize(60);
+        assertThat(comparedHashes)
+                .singleElement()
+                .asString()
+                .startsWith("$2y$07$")
+                .hasSize(60);
     }
 
     @Test
@@ -57,8 +61,7 @@ class PasswordVerifierTest {
         assertThat(check("alice", "right").get()).isEqualTo(PasswordVerifier.Result.RIGHT);
         String newHash = "$2y$07$" + "b".repeat(53);
 
-        verifier
-                .verify(Map.of("alice", new Secret(newHash)), credentials("alice", "right"), "10.0.0.1")
+        verifier.verify(Map.of("alice", new Secret(newHash)), credentials("alice", "right"), "10.0.0.1")
                 .get();
 
         assertThat(comparedHashes).containsExactly(HASH, newHash);
@@ -113,7 +116,9 @@ class PasswordVerifierTest {
         for (CompletableFuture<PasswordVerifier.Result> guess : guesses) {
             assertThat(guess.get()).isEqualTo(PasswordVerifier.Result.WRONG);
         }
-        assertThat(comparedHashes.indexOf(HASH)).as("alice among those compared").isLessThanOrEqualTo(1);
+        assertThat(comparedHashes.indexOf(HASH))
+                .as("alice among those compared")
+                .isLessThanOrEqualTo(1);
         assertThat(comparedHashes).hasSizeLessThan(100);
     }
 
@@ -164,9 +169,13 @@ class PasswordVerifierTest {
                 new Secret(
                         "$sha256$0123456789abcdef$e9eee5c51ad6fe0bf06b792c1c2181bad8c087b2b5ec9dc15564702e68d40b41"));
         try (PasswordVerifier realVerifier = new PasswordVerifier()) {
-            assertThat(realVerifier.verify(users, credentials("alice", "right"), "").get())
+            assertThat(realVerifier
+                            .verify(users, credentials("alice", "right"), "")
+                            .get())
                     .isEqualTo(PasswordVerifier.Result.RIGHT);
-            assertThat(realVerifier.verify(users, credentials("alice", "wrong"), "").get())
+            assertThat(realVerifier
+                            .verify(users, credentials("alice", "wrong"), "")
+                            .get())
                     .isEqualTo(PasswordVerifier.Result.WRONG);
         }
 

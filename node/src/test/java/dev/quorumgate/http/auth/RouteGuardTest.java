@@ -195,11 +195,13 @@ class RouteGuardTest {
 
             Files.writeString(file, USERS.replace("alice", "carol"));
             await().until(() -> server.get("/-/healthy", ALICE).status() == 401);
-            assertThat(server.get("/-/healthy", basicAuthHeader("carol:secret")).status()).isEqualTo(200);
+            assertThat(server.get("/-/healthy", basicAuthHeader("carol:secret")).status())
+                    .isEqualTo(200);
 
             Files.writeString(file, USERS + "unknown: 1\n");
             await().until(() -> logs.events().toString().contains("keeps the last valid one"));
-            assertThat(server.put(GROUP, "m 1\n", basicAuthHeader("carol:secret")).status())
+            assertThat(server.put(GROUP, "m 1\n", basicAuthHeader("carol:secret"))
+                            .status())
                     .isEqualTo(200);
             assertThat(server.put(GROUP, "m 1\n", ALICE).status()).isEqualTo(401);
 

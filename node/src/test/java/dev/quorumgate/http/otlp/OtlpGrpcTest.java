@@ -197,12 +197,14 @@ class OtlpGrpcTest {
 
     @Test
     void largeExportsWaitForMemoryWhileSmallExportsProceed() throws Exception {
-        TestServer server = startServer(TestServer.builder().inboundBodyMemory(1 << 20).slowBodyThreshold(Duration.ofDays(1)));
+        TestServer server =
+                startServer(TestServer.builder().inboundBodyMemory(1 << 20).slowBodyThreshold(Duration.ofDays(1)));
         var stub = newStub(InsecureChannelCredentials.create());
         var large = ROWS.toBuilder();
         large.getResourceMetricsBuilder(0).setSchemaUrl("x".repeat(300_000));
         try (RawConnection slow = server.connect()) {
-            slow.send(RawConnection.requestHead("PUT", "/metrics/job/a", "Content-Length: 900001") + "#".repeat(900_000));
+            slow.send(
+                    RawConnection.requestHead("PUT", "/metrics/job/a", "Content-Length: 900001") + "#".repeat(900_000));
             await().until(() -> server.bodies.memory().usedBytes() > 900_000);
             List<Future<?>> exports = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
@@ -231,14 +233,16 @@ class OtlpGrpcTest {
 
     @Test
     void exportRequiresPasswordAndPushPermission() throws IOException {
-        TestServer server = startServer(TestServer.builder().webConfig(Files.writeString(directory.resolve("web.yml"), USERS)));
+        TestServer server =
+                startServer(TestServer.builder().webConfig(Files.writeString(directory.resolve("web.yml"), USERS)));
         server.applyRules("access: [{user: alice, match: '{job=\"etl\"}', may: push}]");
         var stub = newStub(InsecureChannelCredentials.create());
 
         assertThatThrownBy(() -> stub.export(ROWS)).hasMessageStartingWith("UNAUTHENTICATED");
-        assertThatThrownBy(() -> withBasicAuth("alice:wrong", stub).export(ROWS)).hasMessageStartingWith("UNAUTHENTICATED");
-        assertThatThrownBy(() ->
-                        withBasicAuth("alice:secret", stub).export(request(resource("service.name=other", gauge("g", 1)))))
+        assertThatThrownBy(() -> withBasicAuth("alice:wrong", stub).export(ROWS))
+                .hasMessageStartingWith("UNAUTHENTICATED");
+        assertThatThrownBy(() -> withBasicAuth("alice:secret", stub)
+                        .export(request(resource("service.name=other", gauge("g", 1)))))
                 .hasMessageStartingWith("PERMISSION_DENIED");
         assertThat(server.log.latestView().byKey().size()).isZero();
         withBasicAuth("alice:secret", stub).export(ROWS);

@@ -4,10 +4,10 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.TIME;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.attributes;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.ofProcess;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
@@ -70,8 +70,10 @@ class OtlpHttpTest {
                     Bytes.gzip(rowsCounterExport("p" + ++processes, 1).toByteArray()),
                     PROTOBUF,
                     "Content-Encoding: gzip");
-            Reply json =
-                    server.post(path, JsonFormat.printer().print(rowsCounterExport("p" + ++processes, 1)), JSON + "; charset=utf-8");
+            Reply json = server.post(
+                    path,
+                    JsonFormat.printer().print(rowsCounterExport("p" + ++processes, 1)),
+                    JSON + "; charset=utf-8");
 
             assertThat(List.of(binary.status(), binary.header("Content-Type"), binary.text()))
                     .containsExactly(200, "application/x-protobuf", "");
@@ -117,7 +119,8 @@ class OtlpHttpTest {
         ExportMetricsServiceRequest ambiguous = request(resource("", counter("ambiguous", DELTA, 1)));
         for (String key : List.of("1", "1", "2", "", "")) {
             assertThat(exportAndReadHint(named, "Idempotency-Key: " + key)).isEmpty();
-            assertThat(exportAndReadHint(highResolution, "Idempotency-Key: " + key)).isEmpty();
+            assertThat(exportAndReadHint(highResolution, "Idempotency-Key: " + key))
+                    .isEmpty();
             // Only a repeated export without the original key causes a warning about the total.
             assertThat(exportAndReadHint(ambiguous, "Idempotency-Key: " + key).contains("service.instance.id"))
                     .isEqualTo(!key.equals("1"));
@@ -126,7 +129,8 @@ class OtlpHttpTest {
                 .append(server.log.commands().get(server.log.commands().size() - 1))
                 .join(); // retry, as after an election
 
-        assertThat(Stream.of("named", "fine", "ambiguous").map(this::scrapeValue)).containsExactly("1", "1", "4");
+        assertThat(Stream.of("named", "fine", "ambiguous").map(this::scrapeValue))
+                .containsExactly("1", "1", "4");
     }
 
     @Test
@@ -144,7 +148,8 @@ class OtlpHttpTest {
     void partialSuccessFailsJobUntilNextValidExport() throws IOException {
         server.put("/metrics/job/other", "# TYPE taken counter\ntaken 1\n");
         export(ofProcess(
-                "a", histogram("h", DELTA, histogramPoint(List.of(1.0), List.of(1)).addAllAttributes(attributes("k=old")))));
+                "a",
+                histogram("h", DELTA, histogramPoint(List.of(1.0), List.of(1)).addAllAttributes(attributes("k=old")))));
 
         ExportMetricsPartialSuccess partial = export(ofProcess(
                 "b",
@@ -189,14 +194,16 @@ class OtlpHttpTest {
     void seriesLimitRejectsOnlyNewSeriesAndLaterExportCatchesUp() throws IOException {
         server.applyRules("rules: [{match: '{}', max_series: 1}]");
         export(rowsCounterExport("a", 1));
-        ExportMetricsServiceRequest twoSeries = ofProcess("a", counter("rows", CUMULATIVE, point(3, ""), point(4, "k=v")));
+        ExportMetricsServiceRequest twoSeries =
+                ofProcess("a", counter("rows", CUMULATIVE, point(3, ""), point(4, "k=v")));
 
         assertThat(export(twoSeries).getRejectedDataPoints()).isOne();
         assertThat(scene.scrapeSamples("rows")).containsExactly(ROWS + 3);
 
         server.applyRules("rules: []");
         assertThat(export(twoSeries).getRejectedDataPoints()).isZero();
-        assertThat(scene.scrapeSamples("rows")).containsExactly(ROWS + 3, "rows_total{instance=\"\",job=\"etl\",k=\"v\"} 4");
+        assertThat(scene.scrapeSamples("rows"))
+                .containsExactly(ROWS + 3, "rows_total{instance=\"\",job=\"etl\",k=\"v\"} 4");
     }
 
     @Test
@@ -279,7 +286,8 @@ class OtlpHttpTest {
         server.applyRules("access: [{user: '*', match: '{job=\"etl\"}', may: push}, {user: '*', may: scrape}]");
         var forbidden = resource("service.name=other", gauge("g", 1));
 
-        assertThat(export(request(rowsCounterExport("a", 1).getResourceMetrics(0), forbidden)).getRejectedDataPoints())
+        assertThat(export(request(rowsCounterExport("a", 1).getResourceMetrics(0), forbidden))
+                        .getRejectedDataPoints())
                 .isOne();
         assertThat(send(request(forbidden)).status()).isEqualTo(403);
         assertThat(scene.jobStates()).containsExactly("etl new");

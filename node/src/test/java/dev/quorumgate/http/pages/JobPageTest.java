@@ -137,7 +137,8 @@ class JobPageTest {
         for (String search : List.of("team=data", "DATA", "team=~d.*")) {
             assertThat(searchJobs(urlEncode(search)))
                     .containsExactlyInAnyOrder("ruled", "awaited", "stored", "gone", "refused");
-            assertThat(scene.getJson("jobs?search=" + urlEncode(search)).get("jobs")).hasSize(5);
+            assertThat(scene.getJson("jobs?search=" + urlEncode(search)).get("jobs"))
+                    .hasSize(5);
         }
         assertThat(searchJobs("team!=data")).containsExactly("foreign");
         assertThat(searchJobs("data&state=failing")).containsExactly("refused");
@@ -235,7 +236,8 @@ class JobPageTest {
         }
 
         assertThat(links).hasSize(301).doesNotHaveDuplicates();
-        String checkPage = fetchJobPage("a&offset=50&check=" + urlEncode("{env=\"prod\",instance=\"web-1\",job=\"a\"}"));
+        String checkPage =
+                fetchJobPage("a&offset=50&check=" + urlEncode("{env=\"prod\",instance=\"web-1\",job=\"a\"}"));
         assertThat(checkPage).contains("Runs of instance=web-1 ", "%7D&amp;offset=50", "%7D&amp;offset=100");
         assertThat(findMatches(retirePattern, checkPage)).isEqualTo(links.subList(50, 100));
         assertThat(server.post("/" + links.get(300).replace("&amp;", "&"), "").status())
@@ -276,7 +278,8 @@ class JobPageTest {
                 """);
         String list = server.get("/").text();
 
-        assertThat(findMatches(">team </span>([^<]*)", list)).containsExactlyInAnyOrder("data", "&lt;b&gt;", "ops", "ml");
+        assertThat(findMatches(">team </span>([^<]*)", list))
+                .containsExactlyInAnyOrder("data", "&lt;b&gt;", "ops", "ml");
         assertThat(list).contains("exit code 1").doesNotContain("Run failed", "secret");
     }
 
@@ -292,7 +295,8 @@ class JobPageTest {
     }
 
     private List<String> searchJobs(String query) throws IOException {
-        return findMatches("class=\"job-name\"[^>]*>([^<]*)", server.get("/?q=" + query).text());
+        return findMatches(
+                "class=\"job-name\"[^>]*>([^<]*)", server.get("/?q=" + query).text());
     }
 
     private static List<String> findMatches(String pattern, String page) {

@@ -617,8 +617,7 @@ class PagesTest extends SharedServer {
             docker/runbooks/QuorumgateRestarts.md | quorumgaterestarts   | docs/performance.md#sizing
             docker/README.md                      | deployment-files     | docs/operating.md
             """)
-    void servesDocumentationAtLegacyUrls(String page, String heading, String link)
-            throws IOException {
+    void servesDocumentationAtLegacyUrls(String page, String heading, String link) throws IOException {
         Reply reply = server.get("/docs?page=" + page);
 
         assertThat(reply.status()).isEqualTo(200);
@@ -653,7 +652,8 @@ class PagesTest extends SharedServer {
             POST   | /metrics/job/a        | Origin: http://evil         | 200
             PUT    | /metrics/job/a        | Sec-Fetch-Site: cross-site  | 200
             """)
-    void rejectsCrossSiteRequestsOnCsrfProtectedRoutes(String method, String target, String header, int status) throws IOException {
+    void rejectsCrossSiteRequestsOnCsrfProtectedRoutes(String method, String target, String header, int status)
+            throws IOException {
         assertThat(server.request(method, target, "", header).status()).isEqualTo(status);
     }
 

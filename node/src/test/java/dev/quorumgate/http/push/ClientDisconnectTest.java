@@ -94,7 +94,9 @@ class ClientDisconnectTest {
                 assertThat(client.receive().status()).isEqualTo(200);
             }
             assertThat(client.send(PUSH).receive().status()).isEqualTo(200);
-            assertThat(server.log.commandKeys()).extracting(key -> key.job()).containsExactly("a", "b", "large", "b", "a");
+            assertThat(server.log.commandKeys())
+                    .extracting(key -> key.job())
+                    .containsExactly("a", "b", "large", "b", "a");
         }
     }
 
@@ -103,7 +105,8 @@ class ClientDisconnectTest {
     void readsNextRequestAfterBufferedDeleteBody() throws Exception {
         try (TestServer server = withZeroLateThreshold().start();
                 RawConnection client = server.connect()) {
-            sendAndBlockInLog(server, client, RawConnection.requestHead("DELETE", "/metrics/job/a", "Content-Length: 40000"));
+            sendAndBlockInLog(
+                    server, client, RawConnection.requestHead("DELETE", "/metrics/job/a", "Content-Length: 40000"));
             client.send("x".repeat(20_000));
             assertThat(server.log.abandonedCount()).isZero();
             client.send("x".repeat(20_000)).send(NEXT);
@@ -240,7 +243,8 @@ class ClientDisconnectTest {
     private TestServer start(Transport transport, TestServer.Builder setup) throws IOException {
         return transport == Transport.PLAIN
                 ? setup.start()
-                : setup.webConfig(Files.writeString(directory.resolve("web.yml"), TestCertificates.serverTlsConfig("ec")))
+                : setup.webConfig(
+                                Files.writeString(directory.resolve("web.yml"), TestCertificates.serverTlsConfig("ec")))
                         .start();
     }
 

@@ -152,7 +152,8 @@ class LimitsTest {
 
     @Test
     void enforcesLimitsWithConsistencyCheckDisabled() throws IOException {
-        try (TestServer unchecked = TestServer.builder().disableConsistencyCheck().limits(LIMITS).start()) {
+        try (TestServer unchecked =
+                TestServer.builder().disableConsistencyCheck().limits(LIMITS).start()) {
             unchecked.put("/metrics/job/a", "m 1\n");
             unchecked.put("/metrics/job/b", "m 1\n");
 

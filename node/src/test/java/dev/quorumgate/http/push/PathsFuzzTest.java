@@ -57,7 +57,8 @@ class PathsFuzzTest {
             if (label.name().equals(GroupingKey.JOB)) {
                 path.insert("/metrics".length(), encodeLabel(label.name(), label.value()));
             } else {
-                path.append(encodeLabel(rules == NameRules.UTF8 ? escapeName(label.name()) : label.name(), label.value()));
+                path.append(
+                        encodeLabel(rules == NameRules.UTF8 ? escapeName(label.name()) : label.name(), label.value()));
             }
         }
         assertThat(GroupingKeyPath.parse(RequestPath.decode(path.toString()), "/metrics", rules))

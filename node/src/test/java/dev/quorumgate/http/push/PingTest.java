@@ -53,7 +53,8 @@ class PingTest {
             POST | /start                   | backup new
             POST | /log                     | backup new
             """)
-    void unpairedLastPathSegmentSetsRunResult(String method, @Nullable String urlSuffix, String state) throws IOException {
+    void unpairedLastPathSegmentSetsRunResult(String method, @Nullable String urlSuffix, String state)
+            throws IOException {
         Reply reply = server.request(method, PING + Objects.toString(urlSuffix, ""), "");
 
         assertThat(reply.status()).isEqualTo(200);
@@ -215,7 +216,8 @@ class PingTest {
             scene.backdate(hours + "H-25M").get(PING);
         }
 
-        assertThat(scene.fetchJob("backup").at("/schedule/interval_seconds").asInt()).isEqualTo(3600);
+        assertThat(scene.fetchJob("backup").at("/schedule/interval_seconds").asInt())
+                .isEqualTo(3600);
         assertThat(scene.runTimeline("backup").split(" ")).hasSize(20).containsOnly("ok:1500");
     }
 
@@ -317,7 +319,8 @@ class PingTest {
         server.get(PING + "/start");
         server.applyRules("rules: [{match: '{}', expire_after: 1h}]");
 
-        assertThat(Instant.parse(scene.getJson("groups").at("/groups/0/expiry_time").asText()))
+        assertThat(Instant.parse(
+                        scene.getJson("groups").at("/groups/0/expiry_time").asText()))
                 .isAfter(Instant.now().plusSeconds(3000));
     }
 

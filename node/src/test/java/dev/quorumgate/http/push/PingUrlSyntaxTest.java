@@ -176,7 +176,8 @@ class PingUrlSyntaxTest {
     @CsvSource({"failure, success", "Failed, Succeeded", "FAILED, COMPLETED", "fail, complete", "error, ok", "down, up"
     })
     void acceptsSynonymsForFailureAndSuccess(String failureWord, String successWord) throws IOException {
-        assertThat(scene.backdate("2M").get("/ping/job/a/" + failureWord).text()).isEqualTo("OK");
+        assertThat(scene.backdate("2M").get("/ping/job/a/" + failureWord).text())
+                .isEqualTo("OK");
         assertThat(ping("/" + successWord)).isEqualTo("OK");
         assertThat(scene.runTimeline("a")).isEqualTo("failed ok");
     }

@@ -360,7 +360,8 @@ class PushBodyReadingTest extends SharedServer {
         server.put(GROUP, "m 1\n");
 
         try (RawConnection connection = server.connect()) {
-            connection.send(RawConnection.requestHead("PUT", GROUP + "/x", "Content-Length: " + smuggled.length()) + smuggled);
+            connection.send(
+                    RawConnection.requestHead("PUT", GROUP + "/x", "Content-Length: " + smuggled.length()) + smuggled);
             assertThat(connection.receive().status()).isEqualTo(400);
             connection.send(RawConnection.requestHead("GET", "/-/healthy"));
             assertThat(connection.receive().text()).isEqualTo("OK");
@@ -444,8 +445,9 @@ class PushBodyReadingTest extends SharedServer {
 
     @Test
     void rejectsBodiesThatArriveTooSlowly() throws IOException {
-        try (TestServer impatient =
-                        TestServer.builder().minBodyRate(Duration.ofMillis(100), 1 << 30).start();
+        try (TestServer impatient = TestServer.builder()
+                        .minBodyRate(Duration.ofMillis(100), 1 << 30)
+                        .start();
                 RawConnection slow = impatient.connect();
                 RawConnection refused = impatient.connect()) {
             slow.send(RawConnection.requestHead("PUT", GROUP, "Content-Length: 1000000") + "m 1\n");
@@ -462,7 +464,8 @@ class PushBodyReadingTest extends SharedServer {
 
     @Test
     void extendsBodyTimeoutAsBytesArrive() throws IOException {
-        try (TestServer patient = TestServer.builder().minBodyRate(Duration.ZERO, 1).start();
+        try (TestServer patient =
+                        TestServer.builder().minBodyRate(Duration.ZERO, 1).start();
                 RawConnection slow = patient.connect()) {
             slow.send(RawConnection.requestHead("PUT", GROUP, "Content-Length: 1005") + "#".repeat(1000));
             try (RawConnection other = patient.connect()) {

@@ -156,7 +156,8 @@ class PushPathsTest extends SharedServer {
             assertThat(server.put("/metrics/" + path, "m 1\n").status()).isEqualTo(200);
             assertThat(server.delete("/metrics/" + path).status()).isEqualTo(202);
 
-            assertThat(loggedKeys().stream().map(key -> Label.format(key.labels()))).containsExactly(expected, expected);
+            assertThat(loggedKeys().stream().map(key -> Label.format(key.labels())))
+                    .containsExactly(expected, expected);
         } else {
             for (String method : List.of("PUT", "POST", "DELETE")) {
                 Reply reply = server.request(method, "/metrics/" + path, "m 1\n");
@@ -197,7 +198,8 @@ class PushPathsTest extends SharedServer {
         }
         StringBuilder manyLabels = new StringBuilder("job/a");
         for (int i = 0; i < 100_000; i++) {
-            manyLabels.append('/')
+            manyLabels
+                    .append('/')
                     .append((char) ('a' + i % 26))
                     .append(Integer.toString(i, 36))
                     .append("/1");

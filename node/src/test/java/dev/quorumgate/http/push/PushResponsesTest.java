@@ -84,8 +84,8 @@ class PushResponsesTest {
 
     @ParameterizedTest(name = "{1} {3}")
     @MethodSource("appendFailures")
-    void appendFailureResponseShowsWhetherRetryIsSafe(RuntimeException failure, int status, String retryAfter, String message)
-            throws IOException {
+    void appendFailureResponseShowsWhetherRetryIsSafe(
+            RuntimeException failure, int status, String retryAfter, String message) throws IOException {
         for (RuntimeException wrapped : List.of(failure, new CompletionException(failure))) {
             server.log.failAppends(wrapped);
             for (Reply reply : List.of(server.put(GROUP, "m 1\n"), server.post(GROUP, "m 1\n"), server.delete(GROUP))) {
@@ -110,7 +110,8 @@ class PushResponsesTest {
 
     @Test
     void returns503WithoutLeaderEvenIfConsistencyCheckIsOff() throws IOException {
-        try (TestServer unchecked = TestServer.builder().disableConsistencyCheck().start()) {
+        try (TestServer unchecked =
+                TestServer.builder().disableConsistencyCheck().start()) {
             unchecked.log.failAppends(new NotAppendedException("no leader"));
 
             assertThat(unchecked.put(GROUP, "m 1\n").status()).isEqualTo(503);

@@ -81,7 +81,8 @@ class RefusedPushesTest {
     void countsRefusedPushesByReason(Endpoint endpoint) throws IOException {
         assertThat(push(endpoint, "a", "x\n").status()).isEqualTo(400);
         assertThat(push(endpoint, "a", "a 1\nb 1\nc 1\n").status()).isEqualTo(400);
-        assertThat(push(endpoint, "a", "#" + "x".repeat(50_000) + "\n").status()).isEqualTo(413);
+        assertThat(push(endpoint, "a", "#" + "x".repeat(50_000) + "\n").status())
+                .isEqualTo(413);
         assertThat(push(endpoint, "a", "m 1 1\n").status()).isEqualTo(400);
         push(endpoint, "a", "m 1\n");
         push(endpoint, "b", "m 1\n");
@@ -122,7 +123,8 @@ class RefusedPushesTest {
         assertThat(server.refusals.countsByJob().topJobs(10))
                 .extracting(RefusalCounts.Entry::job, RefusalCounts.Entry::refused)
                 .containsExactly(tuple("etl", 3L), tuple("other", 1L));
-        assertThat(server.refusals.countsByJob().topJobs(1).get(0).lastReason()).startsWith(Outcome.Rejected.MESSAGE_PREFIX);
+        assertThat(server.refusals.countsByJob().topJobs(1).get(0).lastReason())
+                .startsWith(Outcome.Rejected.MESSAGE_PREFIX);
     }
 
     @Test
@@ -168,7 +170,8 @@ class RefusedPushesTest {
 
     private Reply sendStalledPush(Endpoint endpoint) throws IOException {
         try (RawConnection connection = server.connect()) {
-            String head = RawConnection.requestHead("POST", endpoint.target("a"), contentTypeHeader(endpoint), "Content-Length: 100");
+            String head = RawConnection.requestHead(
+                    "POST", endpoint.target("a"), contentTypeHeader(endpoint), "Content-Length: 100");
             return connection.send(head + "m").receive();
         }
     }

@@ -31,8 +31,10 @@ class RuleLimitsTest extends SharedServer {
 
     @Test
     void limitsAreReportedWithoutTheConsistencyCheck() throws IOException {
-        try (TestServer unchecked =
-                TestServer.builder().disableConsistencyCheck().start().applyRules("rules: [{match: '{}', max_series: 1}]")) {
+        try (TestServer unchecked = TestServer.builder()
+                .disableConsistencyCheck()
+                .start()
+                .applyRules("rules: [{match: '{}', max_series: 1}]")) {
             Reply refused = unchecked.put("/metrics/job/a", "m 1\nn 1\n");
 
             assertThat(refused.status()).isEqualTo(413);

@@ -92,7 +92,8 @@ class Utf8NamesTest {
             Reply reply = utf8.request(method, "/metrics/job/a" + path, "");
 
             if (reply.status() < 400) {
-                assertThat(utf8.log.commandKeys().get(utf8.log.commandKeys().size() - 1)).hasToString(expected);
+                assertThat(utf8.log.commandKeys().get(utf8.log.commandKeys().size() - 1))
+                        .hasToString(expected);
             } else {
                 assertThat(reply.status()).isEqualTo(400);
                 assertThat(reply.text()).startsWith(expected + "\n");
@@ -141,8 +142,8 @@ class Utf8NamesTest {
     }
 
     private static void pushProtobuf(String job, dev.quorumgate.proto.client.MetricFamily family) throws IOException {
-        Reply reply =
-                legacy.request("PUT", "/metrics/job/" + job, Bytes.encodeDelimited(family), "Content-Type: " + Bytes.PROTOBUF);
+        Reply reply = legacy.request(
+                "PUT", "/metrics/job/" + job, Bytes.encodeDelimited(family), "Content-Type: " + Bytes.PROTOBUF);
         assertThat(reply.status()).as(reply.text()).isEqualTo(200);
     }
 
@@ -203,7 +204,8 @@ class Utf8NamesTest {
         String json =
                 "{\"pushes\":[{\"labels\":{\"job\":\"x\",\"\uD800\":\"1\",\"\uD801\":\"2\"},\"method\":\"PUT\",\"body\":\"m 1\\n\"}]}";
 
-        Reply raw = utf8.request("POST", "/api/v2/push", encodeUnchecked(json, charset), "Content-Type: application/json");
+        Reply raw =
+                utf8.request("POST", "/api/v2/push", encodeUnchecked(json, charset), "Content-Type: application/json");
         Reply escaped = utf8.post(
                 "/api/v2/push",
                 json.replace("\uD800", "\\uD800").replace("\uD801", "\\uD801"),

@@ -173,7 +173,8 @@ class ApiV1Test extends SharedServer {
     @ParameterizedTest(name = "{0}")
     @MethodSource("families")
     void rendersMetricsLikePushgateway(String name, MetricFamily family, String expected) throws IOException {
-        Reply pushed = server.request("PUT", "/metrics/job/a", Bytes.encodeDelimited(family), "Content-Type: " + Bytes.PROTOBUF);
+        Reply pushed = server.request(
+                "PUT", "/metrics/job/a", Bytes.encodeDelimited(family), "Content-Type: " + Bytes.PROTOBUF);
         assertThat(pushed.status()).as(pushed.text()).isEqualTo(200);
 
         Reply reply = server.get(METRICS);

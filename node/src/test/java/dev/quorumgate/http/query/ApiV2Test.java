@@ -243,8 +243,8 @@ class ApiV2Test extends SharedServer {
     @Test
     void reportsNotReadyWithoutKnownLeader() throws IOException {
         Optional<RaftStatus> status = server.status;
-        server.status = Optional.of(
-                new RaftStatus(RaftStatus.Role.FOLLOWER, Optional.empty(), 7, 41, 40, -1, TestServer.RAFT_CONFIGURATION));
+        server.status = Optional.of(new RaftStatus(
+                RaftStatus.Role.FOLLOWER, Optional.empty(), 7, 41, 40, -1, TestServer.RAFT_CONFIGURATION));
         JsonNode cluster = parseJson(server.get("/api/v2/cluster"), 200);
         server.status = status;
 
@@ -269,7 +269,9 @@ class ApiV2Test extends SharedServer {
         assertThat(group.get("series_count").asInt()).isEqualTo(2);
         assertThat(group.at("/families/0/help").asText()).isEqualTo("Text.");
         assertThat(group.at("/families/0/metrics/1/value").asText()).isEqualTo("2");
-        assertThat(parseJson(server.get(GROUPS + "/job/a"), 200).at("/families/0").has("metrics"))
+        assertThat(parseJson(server.get(GROUPS + "/job/a"), 200)
+                        .at("/families/0")
+                        .has("metrics"))
                 .isFalse();
     }
 
@@ -322,7 +324,8 @@ class ApiV2Test extends SharedServer {
         server.log.holdCommandsAndReads();
         CompletableFuture<Reply> push = requestAsync("PUT", "/metrics/job/" + "a".repeat(500_000));
         await().until(() -> server.log.pendingCount() == 1);
-        CompletableFuture<Reply> delete = requestAsync("DELETE", GROUPS + "?" + encodeQuery("match=job=~\"(?:a?){480}z\""));
+        CompletableFuture<Reply> delete =
+                requestAsync("DELETE", GROUPS + "?" + encodeQuery("match=job=~\"(?:a?){480}z\""));
         await().until(() -> server.log.pendingCount() == 2);
         server.log.release();
 
@@ -386,7 +389,8 @@ class ApiV2Test extends SharedServer {
         try (TestServer admin = TestServer.builder().enableAdminApi().start()) {
             admin.put("/metrics/job/a", "");
 
-            assertThat(parseJson(admin.delete(target), 200).get("deleted").asInt()).isEqualTo(1);
+            assertThat(parseJson(admin.delete(target), 200).get("deleted").asInt())
+                    .isEqualTo(1);
         }
     }
 
@@ -410,9 +414,13 @@ class ApiV2Test extends SharedServer {
     void deletesOneGroupAndReportsWhetherItExisted() throws IOException {
         server.put("/metrics/job/a", "");
 
-        assertThat(parseJson(server.delete(GROUPS + "/job/a"), 200).get("deleted").asInt())
+        assertThat(parseJson(server.delete(GROUPS + "/job/a"), 200)
+                        .get("deleted")
+                        .asInt())
                 .isEqualTo(1);
-        assertThat(parseJson(server.delete(GROUPS + "/job/a"), 200).get("deleted").asInt())
+        assertThat(parseJson(server.delete(GROUPS + "/job/a"), 200)
+                        .get("deleted")
+                        .asInt())
                 .isZero();
     }
 
@@ -420,7 +428,8 @@ class ApiV2Test extends SharedServer {
     void multiGroupPushIsAtomic() throws IOException {
         server.put("/metrics/job/a", "# TYPE m gauge\nm 1\nold 1\n");
 
-        Reply good = push(pushJson("a", "PUT", "# TYPE m gauge\\nm 2\\n"), pushJson("b", "POST", "# TYPE m gauge\\nm 3\\n"));
+        Reply good =
+                push(pushJson("a", "PUT", "# TYPE m gauge\\nm 2\\n"), pushJson("b", "POST", "# TYPE m gauge\\nm 3\\n"));
         Reply bad = push(pushJson("c", "PUT", "n 1\\n"), pushJson("d", "PUT", "# TYPE m counter\\nm 4\\n"));
 
         assertThat(parseJson(good, 200).get("accepted").asBoolean()).isTrue();
@@ -440,9 +449,11 @@ class ApiV2Test extends SharedServer {
         server.put("/metrics/job/a", "# TYPE m gauge\nm 1\nold 1\n");
         int commands = server.log.commands().size();
 
-        JsonNode good =
-                parseJson(dryRunPush(pushJson("a", "PUT", "# TYPE m gauge\\nm 2\\nnew 1\\n"), pushJson("b", "POST", "x 1\\n")), 200);
-        JsonNode bad = parseJson(dryRunPush(pushJson("c", "PUT", "n 1\\n"), pushJson("d", "PUT", "# TYPE m counter\\nm 4\\n")), 200);
+        JsonNode good = parseJson(
+                dryRunPush(pushJson("a", "PUT", "# TYPE m gauge\\nm 2\\nnew 1\\n"), pushJson("b", "POST", "x 1\\n")),
+                200);
+        JsonNode bad = parseJson(
+                dryRunPush(pushJson("c", "PUT", "n 1\\n"), pushJson("d", "PUT", "# TYPE m counter\\nm 4\\n")), 200);
 
         assertThat(good.at("/results/0").toString())
                 .endsWith("\"status\":\"accepted\",\"creates_group\":false,\"added_families\":[\"new\"],"
@@ -529,7 +540,9 @@ class ApiV2Test extends SharedServer {
                         + " preceding pushes; the total is limited to 2097152; push less at a time, or raise"
                         + " --push.max-body-size");
         assertThat(problem.get("push").asInt()).isEqualTo(2);
-        assertThat(parseJson(dryRunPush(pushes[0], pushes[1]), 200).get("accepted").asBoolean())
+        assertThat(parseJson(dryRunPush(pushes[0], pushes[1]), 200)
+                        .get("accepted")
+                        .asBoolean())
                 .isTrue();
     }
 

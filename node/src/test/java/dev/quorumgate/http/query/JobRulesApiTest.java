@@ -209,7 +209,8 @@ class JobRulesApiTest {
         server.get("/ping/job/backup");
         assertThat(scene.jobStates()).containsExactly("backup ok");
         assertThat(scene.runTimeline("backup")).isEqualTo("missed missed ok");
-        assertThat(Instant.parse(scene.fetchJob("backup").at("/schedule/next_time").asText()))
+        assertThat(Instant.parse(
+                        scene.fetchJob("backup").at("/schedule/next_time").asText()))
                 .isEqualTo(due.plusDays(1).toInstant());
     }
 
@@ -297,7 +298,8 @@ class JobRulesApiTest {
     void suggestedRuleIsValidAndMatchesItsJob() throws IOException {
         server.put("/metrics/job/it's%20%22%C3%A4%22", "m 1\n");
 
-        server.applyRules("rules:\n" + scene.getJson("jobs").at("/jobs/0/suggested_rule").asText());
+        server.applyRules(
+                "rules:\n" + scene.getJson("jobs").at("/jobs/0/suggested_rule").asText());
 
         assertThat(scene.getJson("jobs").get("jobs"))
                 .singleElement()

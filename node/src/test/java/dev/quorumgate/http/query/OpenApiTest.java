@@ -167,7 +167,12 @@ class OpenApiTest extends SharedServer {
         JsonNode page = request("GET", "/groups", "?match=job%3D~%22.%2B%22&q=X&sort=key&order=asc&limit=1", "", 200);
         assertThat(page.get("total").asInt()).isEqualTo(1);
         JsonNode first = request("GET", "/groups", "?sort=size&limit=1", "", 200);
-        request("GET", "/groups", "?sort=size&cursor=" + first.get("next_cursor").asText(), "", 200);
+        request(
+                "GET",
+                "/groups",
+                "?sort=size&cursor=" + first.get("next_cursor").asText(),
+                "",
+                200);
         request("GET", "/groups", "?limit=0", "", 400);
         for (String group : List.of("x/zone/eu", "y", "never", "native", "all")) {
             request("GET", "/groups/job/{job}", group, "?metrics=true", 200);
@@ -191,7 +196,11 @@ class OpenApiTest extends SharedServer {
         request("DELETE", "/groups", "?all=true", "", 403);
         request("DELETE", "/groups/job/{job}", "never", "", 200);
         request("DELETE", "/groups/job/{job}", "x/zone", "", 400);
-        validate("DELETE", "/groups/job/{job}", server.delete(BASE + "/groups/job/x", "Sec-Fetch-Site: cross-site"), 403);
+        validate(
+                "DELETE",
+                "/groups/job/{job}",
+                server.delete(BASE + "/groups/job/x", "Sec-Fetch-Site: cross-site"),
+                403);
         for (Map.Entry<Integer, RuntimeException> failure : appendFailures().entrySet()) {
             server.log.failAppends(failure.getValue());
             request("DELETE", "/groups", "?match=job=%22x%22", "", failure.getKey());
@@ -204,7 +213,8 @@ class OpenApiTest extends SharedServer {
         String good = "{\"pushes\":[{\"labels\":{\"job\":\"a\"},\"method\":\"PUT\",\"body\":\"m 1\\n\"},"
                 + "{\"labels\":{\"job\":\"b\"},\"method\":\"POST\",\"content_type\":\"text/plain\",\"body_base64\":\""
                 + Base64.getEncoder().encodeToString(Bytes.utf8("m 2\n")) + "\"}]}";
-        assertThat(findSchemaViolations(spec.at("/components/schemas/Pushes"), good)).isEmpty();
+        assertThat(findSchemaViolations(spec.at("/components/schemas/Pushes"), good))
+                .isEmpty();
         request("POST", "/push", "?dry_run=true", good, 200);
         request("POST", "/push", "", good, 200);
         String duplicate =
@@ -258,7 +268,8 @@ class OpenApiTest extends SharedServer {
                 .anyMatch(output -> output.path("text").asText().equals("disk full"));
         server.applyRules("rules: [{match: '{job=\"often\"}', expected_every: 1s, each_group: true},"
                 + " {match: '{job=\"nightly\"}', schedule: '0 3 * * *'}]");
-        assertThat(request("GET", "/jobs", "", "", 200).findValuesAsText("cron")).containsExactly("0 3 * * *");
+        assertThat(request("GET", "/jobs", "", "", 200).findValuesAsText("cron"))
+                .containsExactly("0 3 * * *");
         server.applyRules("rules: []");
         request("GET", "/jobs", "?job=often&search=often&state=overdue&sort=name&order=desc&offset=0&limit=1", "", 200);
         request("GET", "/jobs", "?state=late", "", 400);
@@ -297,7 +308,11 @@ class OpenApiTest extends SharedServer {
         request("GET", "/trash", "?deletion=last", "", 400);
         request("POST", "/trash/restore", "", "", 400);
         request("POST", "/trash/restore", query + "&all=true", "", 200);
-        validate("POST", "/trash/restore", server.post(BASE + "/trash/restore?all=true", "", "Origin: http://evil"), 403);
+        validate(
+                "POST",
+                "/trash/restore",
+                server.post(BASE + "/trash/restore?all=true", "", "Origin: http://evil"),
+                403);
         server.delete("/metrics/job/often");
         Map<Integer, RuntimeException> failures = new TreeMap<>(appendFailures());
         failures.put(507, new StoreFullException("the disk of n1 is nearly full"));
@@ -323,7 +338,9 @@ class OpenApiTest extends SharedServer {
         server.log
                 .append(new Command.Expire(0, 0, List.of(TestPushes.key("old"))))
                 .join();
-        assertThat(request("GET", "/groups", "", "", 200).at("/groups/0/expired").asBoolean())
+        assertThat(request("GET", "/groups", "", "", 200)
+                        .at("/groups/0/expired")
+                        .asBoolean())
                 .isTrue();
         String push = "{\"pushes\":[{\"labels\":{\"job\":\"a\"},\"method\":\"PUT\",\"body\":\"m 1\\n\"}]}";
         validate("POST", "/push", server.post(BASE + "/push", push, JSON, "Idempotency-Key: k"), 200);

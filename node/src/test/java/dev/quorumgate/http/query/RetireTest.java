@@ -114,7 +114,8 @@ class RetireTest {
             store.checkpoint(server.log.latestView(), 1, directory.resolve("snapshot"));
         }
         try (GroupStore store = GroupStore.open(directory.resolve("snapshot"), "c")) {
-            assertThat(TestStateViews.dump(store.load().view())).isEqualTo(TestStateViews.dump(server.log.latestView()));
+            assertThat(TestStateViews.dump(store.load().view()))
+                    .isEqualTo(TestStateViews.dump(server.log.latestView()));
         }
     }
 
@@ -124,7 +125,8 @@ class RetireTest {
         runScenario("a:pings b:pings");
         assertThat(parseJson(retire(checkQueryParam("{}"))).get("detail").asText())
                 .contains("no check {job=\"j\"}", "{host=\"a\",job=\"j\"}", "{host=\"b\",job=\"j\"}");
-        for (String invalidId : List.of("", "a", "{host=~\"a\"}", "{host=\"a\",job=\"k\"}", "{host=\"a\",host=\"b\"}")) {
+        for (String invalidId :
+                List.of("", "a", "{host=~\"a\"}", "{host=\"a\",job=\"k\"}", "{host=\"a\",host=\"b\"}")) {
             assertThat(retire(checkQueryParam(invalidId)).text()).as(invalidId).contains("400", "a check ID");
         }
         server.applyRules("rules: [{match: 'job=\"j\"', expected_every: 1h}]");
@@ -251,7 +253,10 @@ class RetireTest {
 
     private void undo(Reply retired) throws IOException {
         assertThat(retired.status()).as(retired.text()).isEqualTo(200);
-        assertThat(server.post("/api/v2/trash/restore?deletion=" + parseJson(retired).get("deletion"), "")
+        assertThat(server.post(
+                                "/api/v2/trash/restore?deletion="
+                                        + parseJson(retired).get("deletion"),
+                                "")
                         .text())
                 .contains("\"restored\":" + parseJson(retired).get("deleted") + ",");
     }

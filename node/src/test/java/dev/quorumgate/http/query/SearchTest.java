@@ -65,8 +65,10 @@ class SearchTest extends SharedServer {
     @Test
     void deleteBySearchWordsRequiresCorrectExpectedCount() throws IOException {
         assertThat(server.delete(searchUrl("size")).status()).isEqualTo(400);
-        assertThat(server.delete(searchUrl("size") + "&expected_count=1").status()).isEqualTo(409);
-        assertThat(server.delete(searchUrl("size") + "&expected_count=2").text()).isEqualTo("{\"deleted\":2}");
+        assertThat(server.delete(searchUrl("size") + "&expected_count=1").status())
+                .isEqualTo(409);
+        assertThat(server.delete(searchUrl("size") + "&expected_count=2").text())
+                .isEqualTo("{\"deleted\":2}");
 
         assertThat(server.get(searchUrl("")).text()).contains("etl").doesNotContain("backup");
     }
@@ -74,7 +76,8 @@ class SearchTest extends SharedServer {
     @ParameterizedTest
     @ValueSource(strings = {"web", "", "\"\"", "{}", "job!=x"})
     void deletingEverythingNeedsTheAdminApi(String search) throws IOException {
-        assertThat(server.delete(searchUrl(search) + "&expected_count=3&all=true").status())
+        assertThat(server.delete(searchUrl(search) + "&expected_count=3&all=true")
+                        .status())
                 .isEqualTo(403);
     }
 

@@ -73,7 +73,8 @@ class SeriesApiTest {
             h                                 | &exact=true | 1 | 1 2 3 4 5
             {__name__=~".+"}                  | ``          | 6 | ``
             """)
-    void deletesAndRestoresMatchingSeries(String selector, String extraQuery, int count, String remaining) throws IOException {
+    void deletesAndRestoresMatchingSeries(String selector, String extraQuery, int count, String remaining)
+            throws IOException {
         String before = fetchGroupText();
         server.put("/metrics" + GROUP + "/zone/eu", "# TYPE views_total counter\nviews_total{release=\"1.0\"} 7\n");
 
@@ -211,8 +212,11 @@ class SeriesApiTest {
 
         JsonNode result = restore("all=true");
 
-        long restored =
-                fetchGroupText().lines().filter(line -> line.startsWith("many_total")).count() - 1;
+        long restored = fetchGroupText()
+                        .lines()
+                        .filter(line -> line.startsWith("many_total"))
+                        .count()
+                - 1;
         assertThat(restored).isBetween(1L, 29_000L);
         assertThat(result.get("series_restored").asLong()).isEqualTo(restored);
         assertThat(result.get("series_skipped").asLong()).isEqualTo(29_999 - restored);
@@ -244,8 +248,8 @@ class SeriesApiTest {
     }
 
     private static Reply delete(String selector, String extraQuery) throws IOException {
-        return server.delete(
-                "/api/v2/series" + GROUP + "?match=" + URLEncoder.encode(selector, StandardCharsets.UTF_8) + extraQuery);
+        return server.delete("/api/v2/series" + GROUP + "?match=" + URLEncoder.encode(selector, StandardCharsets.UTF_8)
+                + extraQuery);
     }
 
     private static JsonNode restore(String query) throws IOException {
@@ -262,7 +266,8 @@ class SeriesApiTest {
     }
 
     private static String storedValues() throws IOException {
-        List<String> values = fetchGroupText().lines()
+        List<String> values = fetchGroupText()
+                .lines()
                 .filter(line -> !line.startsWith("#") && !line.startsWith("push_"))
                 .map(line -> line.substring(line.lastIndexOf(' ') + 1))
                 .distinct()

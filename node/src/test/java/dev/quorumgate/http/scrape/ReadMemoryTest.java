@@ -27,7 +27,8 @@ class ReadMemoryTest {
     @Test
     void countsBytesOfStateViewRetainedByReader() {
         assertThat(new ReadMemoryBudget(new HeapBudgets(64 << 20))
-                        .releaseMemory(CommandExecutor.dryRun(oldView, push("b")).next(), heldViews)
+                        .releaseMemory(
+                                CommandExecutor.dryRun(oldView, push("b")).next(), heldViews)
                         .getAsLong())
                 .isGreaterThan(VALUE_BYTES);
         assertThat(isReleased).isFalse();

@@ -178,7 +178,8 @@ class ScrapesTest extends SharedServer {
             /metrics?collect=node&collect[0]=node                  | true  | true
             /metrics?%zz&x=%&y=%ff&collect[]=pushed                | true  | false
             """)
-    void collectParameterSelectsPushedOrNodeMetrics(String target, boolean hasPushedMetrics, boolean hasNodeMetrics) throws IOException {
+    void collectParameterSelectsPushedOrNodeMetrics(String target, boolean hasPushedMetrics, boolean hasNodeMetrics)
+            throws IOException {
         server.put("/metrics/job/a", "m 1\n");
 
         String text = server.get(target).text();
@@ -196,8 +197,10 @@ class ScrapesTest extends SharedServer {
             https://example.org/pg | ''  | https://example.org/pg
             """)
     void exposesWebUiUrlForRunbookLinks(String externalUrl, String prefix, String url) throws IOException {
-        try (TestServer other =
-                TestServer.builder().externalUrl(externalUrl).routePrefix(prefix).start()) {
+        try (TestServer other = TestServer.builder()
+                .externalUrl(externalUrl)
+                .routePrefix(prefix)
+                .start()) {
             assertThat(other.get(prefix + NODE).text()).contains("\nquorumgate_web_info{url=\"" + url + "\"} 1\n");
         }
     }
@@ -509,7 +512,8 @@ class ScrapesTest extends SharedServer {
 
     @Test
     void abortsStalledScrapeToServeNewScrape() throws IOException {
-        try (TestServer busy = TestServer.builder().limitScrapes(1, Duration.ZERO).start()) {
+        try (TestServer busy =
+                TestServer.builder().limitScrapes(1, Duration.ZERO).start()) {
             pushLargeGroups(busy, "x");
             for (int i = 0; i < 3; i++) {
                 try (RawConnection stuck = RawConnection.openWithSmallBuffer(busy.port())) {
@@ -526,7 +530,8 @@ class ScrapesTest extends SharedServer {
 
     @Test
     void slowScrapeKeepsResponseSlotUntilTimeout() throws IOException {
-        try (TestServer busy = TestServer.builder().limitScrapes(1, Duration.ofDays(1)).start()) {
+        try (TestServer busy =
+                TestServer.builder().limitScrapes(1, Duration.ofDays(1)).start()) {
             pushLargeGroups(busy, "x");
             try (RawConnection stuck = RawConnection.openWithSmallBuffer(busy.port())) {
                 stuck.send(RawConnection.requestHead("GET", PUSHED));

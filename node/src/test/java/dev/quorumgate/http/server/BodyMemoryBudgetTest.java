@@ -27,7 +27,8 @@ class BodyMemoryBudgetTest {
     private static final String PART = "#".repeat(39_999) + "\n";
     private static final String CHUNK = Integer.toHexString(PART.length()) + "\r\n" + PART + "\r\n";
     private static final String CHUNKED = RawConnection.requestHead("PUT", GROUP, "Transfer-Encoding: chunked");
-    private static final String TWO_PARTS = RawConnection.requestHead("PUT", GROUP, "Content-Length: " + 2 * PART.length());
+    private static final String TWO_PARTS =
+            RawConnection.requestHead("PUT", GROUP, "Content-Length: " + 2 * PART.length());
     private static final int MEMORY = 400_000;
 
     private final List<RawConnection> clients = new ArrayList<>();

@@ -48,7 +48,8 @@ class Http2Test {
 
             unaffected.send("n 2\n", true);
             assertThat(unaffected.awaitStatus()).isEqualTo(200);
-            assertThat(client.startRequest("GET", "/-/healthy", false).awaitStatus()).isEqualTo(200);
+            assertThat(client.startRequest("GET", "/-/healthy", false).awaitStatus())
+                    .isEqualTo(200);
             assertThat(logs.events()).isEmpty();
             assertThat(server.log.commands()).hasSize(1);
         }
@@ -56,7 +57,8 @@ class Http2Test {
 
     @Test
     void pausedStreamsDoNotBlockActiveStream() throws Exception {
-        try (TestServer server = start(TestServer.builder().inboundBodyMemory(1).slowBodyThreshold(Duration.ofDays(1)));
+        try (TestServer server =
+                        start(TestServer.builder().inboundBodyMemory(1).slowBodyThreshold(Duration.ofDays(1)));
                 Http2Client client = new Http2Client(server)) {
             List<Http2Client.Exchange> pushes = new ArrayList<>();
             for (int i = 0; i < 30; i++) {
@@ -94,7 +96,8 @@ class Http2Test {
                 await().until(() -> server.connectionCount() == 0);
             } else {
                 request.cancel();
-                assertThat(client.startRequest("GET", "/-/healthy", false).awaitStatus()).isEqualTo(200);
+                assertThat(client.startRequest("GET", "/-/healthy", false).awaitStatus())
+                        .isEqualTo(200);
             }
             server.log.release();
 
@@ -129,7 +132,8 @@ class Http2Test {
             await().until(() -> client.startRequest("GET", "/metrics", false).awaitStatus() == 200);
 
             stuck.awaitReset();
-            assertThat(client.startRequest("GET", "/-/healthy", false).awaitStatus()).isEqualTo(200);
+            assertThat(client.startRequest("GET", "/-/healthy", false).awaitStatus())
+                    .isEqualTo(200);
         }
     }
 
@@ -142,7 +146,8 @@ class Http2Test {
                 Http2Client third = new Http2Client(server, 0)) {
             for (Http2Client client : List.of(first, second, third)) {
                 for (int i = 0; i < 100; i++) { // in total, more than the thread pool size
-                    assertThat(client.startRequest("GET", path, false).awaitStatus()).isEqualTo(status);
+                    assertThat(client.startRequest("GET", path, false).awaitStatus())
+                            .isEqualTo(status);
                 }
             }
         }
@@ -177,7 +182,8 @@ class Http2Test {
             List<Http2Client.Exchange> inFlight = new ArrayList<>();
             for (int i = 0; i < 100; i++) {
                 // Responses to other requests must not exempt these resets from the rate limit.
-                assertThat(client.startRequest("PUT", GROUP, false).awaitStatus()).isEqualTo(200);
+                assertThat(client.startRequest("PUT", GROUP, false).awaitStatus())
+                        .isEqualTo(200);
                 Http2Client.Exchange push = client.startRequest("PUT", GROUP, true);
                 inFlight.addAll(List.of(push, push));
             }

@@ -150,9 +150,9 @@ class ProtocolTest extends SharedServer {
     @Test
     void prefersChunksToContentLengthAndClosesTheConnection() throws IOException {
         try (RawConnection connection = server.connect()) {
-            connection.send(
-                    RawConnection.requestHead("PUT", "/metrics/job/a", "Content-Length: 3", "Transfer-Encoding: chunked")
-                            + "4\r\nm 1\n\r\n0\r\n\r\n");
+            connection.send(RawConnection.requestHead(
+                            "PUT", "/metrics/job/a", "Content-Length: 3", "Transfer-Encoding: chunked")
+                    + "4\r\nm 1\n\r\n0\r\n\r\n");
 
             assertThat(connection.receive().status()).isEqualTo(200);
             assertThat(connection.isClosedByServer()).isTrue();
@@ -504,7 +504,8 @@ class ProtocolTest extends SharedServer {
                 connection.close();
             }
             await().until(() -> dedicated.headers.usedBytes() == 0);
-            assertThat(dedicated.put("/metrics/job/a", "m 1\n", header).status()).isEqualTo(200);
+            assertThat(dedicated.put("/metrics/job/a", "m 1\n", header).status())
+                    .isEqualTo(200);
         }
     }
 }

@@ -94,7 +94,8 @@ class PushQueueTest {
                 TestServer.builder().serialPushQueue(10).webConfig(config).start()) {
             server.log.holdCommands();
             RawConnection authenticated = connect(server);
-            authenticated.send(RawConnection.requestHead("PUT", "/metrics/job/a", "Authorization: Basic ZXRsOnNlY3JldA=="));
+            authenticated.send(
+                    RawConnection.requestHead("PUT", "/metrics/job/a", "Authorization: Basic ZXRsOnNlY3JldA=="));
             await().until(() -> server.log.pendingCount() == 1);
 
             assertThat(server.put("/metrics/job/b", "", "Authorization: Basic ZXRsOndyb25n")
@@ -127,7 +128,8 @@ class PushQueueTest {
     private void enqueuePushes(TestServer server, String... jobs) throws IOException {
         server.log.holdCommands();
         for (String job : jobs) {
-            connect(server).send(RawConnection.requestHead("PUT", "/metrics/job/" + job, "Content-Length: 4") + "m 1\n");
+            connect(server)
+                    .send(RawConnection.requestHead("PUT", "/metrics/job/" + job, "Content-Length: 4") + "m 1\n");
             await().until(() -> server.log.pendingCount() == 1 && server.queue.waitingCount() == clients.size() - 1);
         }
     }

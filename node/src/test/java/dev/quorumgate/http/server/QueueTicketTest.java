@@ -101,7 +101,9 @@ class QueueTicketTest {
             if (oneIn(2)) {
                 ticket.yieldPermit();
             }
-            schedule(ticket, () -> Futures.whenDone(ticket.resume(randomBodySize()), (permit, failure) -> complete(ticket)));
+            schedule(
+                    ticket,
+                    () -> Futures.whenDone(ticket.resume(randomBodySize()), (permit, failure) -> complete(ticket)));
         }
 
         private void complete(QueueTicket ticket) {

@@ -27,18 +27,19 @@ class RequestLogsTest extends SharedServer {
                     "Cookie: secret",
                     "User-Agent: curl/8");
 
-            assertThat(awaitAccessLogEvent(logs, "path", "/metrics/job/accessed")).satisfies(event -> {
-                Map<String, String> pairs = keyValuePairs(event);
-                assertThat(event.getFormattedMessage()).isEqualTo("request");
-                assertThat(pairs)
-                        .containsEntry("method", "PUT")
-                        .containsEntry("status", "200")
-                        .containsEntry("bytes", "0")
-                        .containsEntry("user_agent", "curl/8");
-                assertThat(pairs.get("source")).matches("127\\.0\\.0\\.1:\\d+");
-                assertThat(Double.parseDouble(pairs.get("duration_ms"))).isPositive();
-                assertThat(pairs.values()).noneMatch(value -> value.contains("secret"));
-            });
+            assertThat(awaitAccessLogEvent(logs, "path", "/metrics/job/accessed"))
+                    .satisfies(event -> {
+                        Map<String, String> pairs = keyValuePairs(event);
+                        assertThat(event.getFormattedMessage()).isEqualTo("request");
+                        assertThat(pairs)
+                                .containsEntry("method", "PUT")
+                                .containsEntry("status", "200")
+                                .containsEntry("bytes", "0")
+                                .containsEntry("user_agent", "curl/8");
+                        assertThat(pairs.get("source")).matches("127\\.0\\.0\\.1:\\d+");
+                        assertThat(Double.parseDouble(pairs.get("duration_ms"))).isPositive();
+                        assertThat(pairs.values()).noneMatch(value -> value.contains("secret"));
+                    });
         }
     }
 
@@ -66,7 +67,8 @@ class RequestLogsTest extends SharedServer {
                 assertThat(event.getLevel()).isEqualTo(Level.DEBUG);
                 assertThat(keyValuePairs(event)).containsEntry("method", "PUT").containsKeys("source", "path");
             });
-            assertThat(keyValuePairs(logs.events().get(0)).get("err")).startsWith("text format parsing error in line 1: ");
+            assertThat(keyValuePairs(logs.events().get(0)).get("err"))
+                    .startsWith("text format parsing error in line 1: ");
             assertThat(keyValuePairs(logs.events().get(1)).get("err")).startsWith("odd number of components");
         }
     }
@@ -97,7 +99,8 @@ class RequestLogsTest extends SharedServer {
     private static ILoggingEvent awaitAccessLogEvent(LogCapture logs, String key, String value) {
         return await().until(
                         () -> logs.events().stream()
-                                .filter(event -> value.equals(keyValuePairs(event).get(key)))
+                                .filter(event ->
+                                        value.equals(keyValuePairs(event).get(key)))
                                 .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();

@@ -41,11 +41,17 @@ class SharedConnectionLimitTest {
 
     private static HttpServer startWithTwoConnectionLimit() throws IOException {
         ServerLimits defaults = ServerLimits.of(HeapBudgets.ofThisProcess(), 1 << 20, false);
-        var connectionLimits = new ServerLimits.Connections(2, 2, ServerLimits.Connections.TLS_BYTES, ServerLimits.IDLE_TIMEOUT);
+        var connectionLimits =
+                new ServerLimits.Connections(2, 2, ServerLimits.Connections.TLS_BYTES, ServerLimits.IDLE_TIMEOUT);
         return HttpServer.start(
                 config -> {},
                 NodeConfig.Web.withDefaults(List.of(new ListenAddress("localhost", 0))),
                 WebConfigFile.open(Optional.empty()),
-                new ServerLimits(defaults.pushes(), defaults.headers(), defaults.bodies(), defaults.scrapes(), connectionLimits));
+                new ServerLimits(
+                        defaults.pushes(),
+                        defaults.headers(),
+                        defaults.bodies(),
+                        defaults.scrapes(),
+                        connectionLimits));
     }
 }

@@ -117,7 +117,8 @@ class TlsTest {
     @CsvSource({"P-256, false", "P-384, true"})
     @EnabledForJreRange(min = JRE.JAVA_20)
     void acceptsOnlyConfiguredCurves(String curve, boolean works) throws Exception {
-        try (TestServer server = start(TestCertificates.serverTlsConfig("rsa") + "  curve_preferences: [CurveP384]\n")) {
+        try (TestServer server =
+                start(TestCertificates.serverTlsConfig("rsa") + "  curve_preferences: [CurveP384]\n")) {
             assertThat(Curl.canHandshake(server, "-curves " + curve)).isEqualTo(works);
         }
     }
@@ -163,7 +164,12 @@ class TlsTest {
                 .flatMap(each -> each);
     }
 
-    private static Stream<Arguments> casesForPolicy(String config, boolean acceptsNoCert, boolean acceptsValid, boolean acceptsExpired, boolean acceptsUntrusted) {
+    private static Stream<Arguments> casesForPolicy(
+            String config,
+            boolean acceptsNoCert,
+            boolean acceptsValid,
+            boolean acceptsExpired,
+            boolean acceptsUntrusted) {
         return Stream.of(
                 arguments(config, "", acceptsNoCert),
                 arguments(config, "good", acceptsValid),
@@ -194,7 +200,8 @@ class TlsTest {
 
             Files.copy(TestCertificates.certificate("ec"), certificate, StandardCopyOption.REPLACE_EXISTING);
             Files.copy(TestCertificates.key("ec"), key, StandardCopyOption.REPLACE_EXISTING);
-            await().untilAsserted(() -> assertThat(Curl.describeCertificate(server)).contains("CN=ec"));
+            await().untilAsserted(
+                            () -> assertThat(Curl.describeCertificate(server)).contains("CN=ec"));
             assertThat(Curl.get(server, "/-/healthy").output()).isEqualTo("OK 200 2");
         }
     }
@@ -211,7 +218,8 @@ class TlsTest {
             Files.copy(TestCertificates.certificate("ec"), directory.resolve("new.crt"));
             Files.copy(TestCertificates.key("ec"), directory.resolve("new.key"));
 
-            await().untilAsserted(() -> assertThat(Curl.describeCertificate(server)).contains("CN=ec"));
+            await().untilAsserted(
+                            () -> assertThat(Curl.describeCertificate(server)).contains("CN=ec"));
         }
     }
 

@@ -37,7 +37,8 @@ class TrustedProxiesTest {
         TrustedProxies proxies = new TrustedProxies(
                 List.of(LOOPBACK, new AddressRange(address("10.1.0.0"), 16), new AddressRange(address("fd00::"), 8)));
 
-        assertThat(proxies.resolveClientAddress(address("127.0.0.1"), List.of(header))).isEqualTo(address(client));
+        assertThat(proxies.resolveClientAddress(address("127.0.0.1"), List.of(header)))
+                .isEqualTo(address(client));
     }
 
     @Test

@@ -104,7 +104,8 @@ class WebConfigFileTest {
         DatedCertificate intermediate = root.issue("intermediate", 3);
         root.writePemFiles(directory, intermediate.issue("old", 300), intermediate);
         try (WebConfigFile config = openAndWatch(directory)) {
-            assertThat(config.state().tls().orElseThrow().certificateChain().expiry()).isEqualTo(intermediate.expiry());
+            assertThat(config.state().tls().orElseThrow().certificateChain().expiry())
+                    .isEqualTo(intermediate.expiry());
 
             root.writePemFiles(directory, intermediate.issue("new", 300), root.reissue(intermediate, -1));
             await().until(() -> config.reloadError().toString().contains("CN=intermediate expired on"));

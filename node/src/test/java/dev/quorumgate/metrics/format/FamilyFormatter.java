@@ -28,8 +28,9 @@ public final class FamilyFormatter {
             family.metadata().help().ifPresent(help -> lines.add("help " + family.name() + ": " + help));
             family.metadata().unit().ifPresent(unit -> lines.add("unit " + family.name() + ": " + unit));
             for (PushedMetric metric : family.metrics()) {
-                lines.add(family.type().lowerCaseName() + " " + family.name() + Label.format(metric.labels()) + formatValue(metric)
-                        + (metric.timestamp().isPresent() ? " timestamped" : "") + (metric.matchesFamilyType() ? "" : " unfit"));
+                lines.add(family.type().lowerCaseName() + " " + family.name() + Label.format(metric.labels())
+                        + formatValue(metric) + (metric.timestamp().isPresent() ? " timestamped" : "")
+                        + (metric.matchesFamilyType() ? "" : " unfit"));
             }
         }
         return lines;

@@ -42,7 +42,8 @@ class BodiesFuzzTest {
 
     @FuzzTest(maxDuration = "5m")
     void text(byte[] body) {
-        assertRejectedOrRoundTrips(body, (bytes, length, names) -> TextParser.parse(bytes, length, names, ParserMemory.UNCOUNTED));
+        assertRejectedOrRoundTrips(
+                body, (bytes, length, names) -> TextParser.parse(bytes, length, names, ParserMemory.UNCOUNTED));
     }
 
     @FuzzTest(maxDuration = "5m")

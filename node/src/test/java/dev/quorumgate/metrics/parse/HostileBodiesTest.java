@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.quorumgate.metrics.format.FamilyFormatter;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.format.ParserMemory;
-import dev.quorumgate.metrics.format.FamilyFormatter;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.protobuf.NativeHistogramTest;
 import dev.quorumgate.metrics.parse.protobuf.ProtobufParser;
@@ -118,12 +118,16 @@ class HostileBodiesTest {
         return Stream.of(
                 arguments("samples", buildLargeBody("", i -> "m{a=\"1\"} 1\n")),
                 arguments("families", buildLargeBody("", i -> "m" + i + " 1\n")),
-                arguments("label sets of a histogram", buildLargeBody("# TYPE h histogram\n", i -> "h{a=\"" + i + "\"} 1\n")),
+                arguments(
+                        "label sets of a histogram",
+                        buildLargeBody("# TYPE h histogram\n", i -> "h{a=\"" + i + "\"} 1\n")),
                 arguments(
                         "label sets with one hash code",
                         buildLargeBody("# TYPE h histogram\n", i -> "h{a=\"" + collidingString(i) + "\"} 1\n")),
                 arguments("names with one hash code", buildLargeBody("", i -> collidingString(i) + " 1\n")),
-                arguments("buckets in falling order", buildLargeBody("# TYPE h histogram\n", i -> "h{le=\"-" + i + "\"} 1\n")),
+                arguments(
+                        "buckets in falling order",
+                        buildLargeBody("# TYPE h histogram\n", i -> "h{le=\"-" + i + "\"} 1\n")),
                 arguments("labels of one sample", buildLargeBody("m{", i -> "a" + i + "=\"\",")),
                 arguments("labels with one hash code", buildLargeBody("m{", i -> collidingString(i) + "=\"\",")),
                 arguments("escapes", buildLargeBody("m{a=\"", i -> "\\n")),

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.quorumgate.metrics.format.BodyTooLargeException;
+import dev.quorumgate.metrics.format.FamilyFormatter;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
-import dev.quorumgate.metrics.format.FamilyFormatter;
 import dev.quorumgate.metrics.parse.protobuf.ProtobufParserTest;
 import dev.quorumgate.metrics.parse.text.ErrorHints;
 import dev.quorumgate.proto.client.MetricType;
@@ -185,7 +185,8 @@ class PushBodyTest {
                 arguments("gzip: half the data", "gzip", Arrays.copyOf(gzip, 13), "unexpected EOF"),
                 arguments("gzip: no trailer", "gzip", Arrays.copyOf(gzip, gzip.length - 8), "unexpected EOF"),
                 arguments("gzip: half a trailer", "gzip", Arrays.copyOf(gzip, gzip.length - 1), "unexpected EOF"),
-                arguments("gzip: another checksum", "gzip", withByte(gzip, gzip.length - 8, 0), "gzip: invalid checksum"),
+                arguments(
+                        "gzip: another checksum", "gzip", withByte(gzip, gzip.length - 8, 0), "gzip: invalid checksum"),
                 arguments("gzip: another length", "gzip", withByte(gzip, gzip.length - 1, 1), "gzip: invalid checksum"),
                 arguments("gzip: more behind", "gzip", Arrays.copyOf(gzip, gzip.length + 10), "gzip: invalid header"),
                 arguments("gzip: a little more behind", "gzip", Arrays.copyOf(gzip, gzip.length + 1), "unexpected EOF"),

@@ -23,12 +23,14 @@ class HistogramSumTest {
     void nativeHistogramSumEqualsHistogramOfAllObservations() throws NotAddableException {
         Random random = new Random(1);
         for (int round = 0; round < 200; round++) {
-            List<Double> observations = random.doubles(30, -6, 6).map(Math::exp).boxed().toList();
+            List<Double> observations =
+                    random.doubles(30, -6, 6).map(Math::exp).boxed().toList();
             int first = random.nextInt(8) - 2;
             int second = random.nextInt(8) - 2;
 
             Histogram sum = HistogramSum.of(
-                            Optional.of(nativeHistogramOf(observations.subList(0, 10), first)), nativeHistogramOf(observations.subList(10, 30), second))
+                            Optional.of(nativeHistogramOf(observations.subList(0, 10), first)),
+                            nativeHistogramOf(observations.subList(10, 30), second))
                     .build();
 
             assertThat(sum).isEqualTo(nativeHistogramOf(observations, Math.min(first, second)));

@@ -41,7 +41,8 @@ class AggregationScenes {
     void pushesCreatedGaugeAtBoundsOfTimestampRange(int offset) {
         stage.setRule("aggregate: true");
         for (long time : List.of(1_000_000_000L, 10_000_000_000L)) {
-            stage.run(post(JOB, "# TYPE c_total counter;c_total 1;# TYPE c_created gauge;c_created " + (time + offset)));
+            stage.run(
+                    post(JOB, "# TYPE c_total counter;c_total 1;# TYPE c_created gauge;c_created " + (time + offset)));
         }
     }
 

@@ -1,8 +1,8 @@
 package dev.quorumgate.state.apply;
 
 import static dev.quorumgate.state.apply.LargePushes.gauge;
-import static dev.quorumgate.state.apply.LargePushes.groupPushes;
 import static dev.quorumgate.state.apply.LargePushes.gaugeFamilies;
+import static dev.quorumgate.state.apply.LargePushes.groupPushes;
 import static dev.quorumgate.state.apply.TestPushes.key;
 import static dev.quorumgate.state.apply.TestPushes.put;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,8 +20,8 @@ import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.LabelMatcher;
 import dev.quorumgate.state.select.Selectors;
 import dev.quorumgate.state.view.Backlog;
-import dev.quorumgate.state.view.Trash;
 import dev.quorumgate.state.view.TestStateViews;
+import dev.quorumgate.state.view.Trash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -113,7 +113,8 @@ class BacklogTest {
 
     @Test
     void deletesThousandGroupsInSingleLogEntry() {
-        GroupSelector selector = Selectors.of(List.of(Selectors.matcher("run", LabelMatcher.Operator.MATCHES, "r10.*")));
+        GroupSelector selector =
+                Selectors.of(List.of(Selectors.matcher("run", LabelMatcher.Operator.MATCHES, "r10.*")));
 
         assertThat(replica.applyEntry(List.of(Command.DeleteMatching.asOfSequence(
                         replica.view().position().sequence(), selector, OptionalLong.of(1000)))))
@@ -124,8 +125,8 @@ class BacklogTest {
     void deletionSkipsGroupsCreatedAfterCountCheck() {
         Command counted =
                 Command.DeleteMatching.asOfSequence(replica.view().position().sequence(), CI, OptionalLong.of(GROUPS));
-        Command outdated =
-                Command.DeleteMatching.asOfSequence(replica.view().position().sequence(), CI, OptionalLong.of(GROUPS + 1));
+        Command outdated = Command.DeleteMatching.asOfSequence(
+                replica.view().position().sequence(), CI, OptionalLong.of(GROUPS + 1));
         replica.run(put(keyOf(GROUPS)));
 
         assertThat(replica.run(outdated)).isEqualTo(new Outcome.UnexpectedCount(GROUPS));
@@ -135,8 +136,8 @@ class BacklogTest {
 
     @Test
     void leaderCompletesDeletionAfterProposingNodeStops() {
-        Outcome.Unfinished unfinished =
-                (Outcome.Unfinished) replica.applyEntry(List.of(new Command.Wipe())).get(0);
+        Outcome.Unfinished unfinished = (Outcome.Unfinished)
+                replica.applyEntry(List.of(new Command.Wipe())).get(0);
         replica.restart();
 
         replica.drainBacklog();
@@ -236,7 +237,8 @@ class BacklogTest {
             competing.addAll(replica.applyEntry(List.of(TestRules.set("rules: []"))));
             for (int i = 0; i < 50; i++) {
                 GroupingKey key = keyOf(random.nextInt(GROUPS + 100));
-                replica.applyEntry(List.of(random.nextBoolean() ? new Command.Delete(key) : put(key, gauge("n0", i + 1))));
+                replica.applyEntry(
+                        List.of(random.nextBoolean() ? new Command.Delete(key) : put(key, gauge("n0", i + 1))));
             }
         });
 

@@ -303,7 +303,8 @@ class BackupImportTest {
     @MethodSource("seeds")
     void repeatedImportOfRandomStateChangesNoSample(long seed) throws Exception {
         RandomMixedLog log = new RandomMixedLog(seed, false);
-        StateView backup = applyRandomEntries(log, StateView.EMPTY, seed % 2 == 0 ? LogFormat.NEWEST : LogFormat.BOUNDED_WORK);
+        StateView backup =
+                applyRandomEntries(log, StateView.EMPTY, seed % 2 == 0 ? LogFormat.NEWEST : LogFormat.BOUNDED_WORK);
         replica.setView(applyRandomEntries(log, backup, LogFormat.NEWEST));
         replica.advanceTime(Duration.ofDays(30_000));
         importAll(backup);
@@ -325,7 +326,8 @@ class BackupImportTest {
 
         assertThat(comparableGroups(replica.view()))
                 .isNotEmpty()
-                .isEqualTo(groups.stream().map(BackupImportTest::comparableFields).toList());
+                .isEqualTo(
+                        groups.stream().map(BackupImportTest::comparableFields).toList());
     }
 
     /** Reads snapshots instead of backup files, because a backup contains a snapshot's records unchanged. */
@@ -354,7 +356,8 @@ class BackupImportTest {
 
         assertThat(comparableGroups(replica.view()))
                 .isNotEmpty()
-                .isEqualTo(groups.stream().map(BackupImportTest::comparableFields).toList());
+                .isEqualTo(
+                        groups.stream().map(BackupImportTest::comparableFields).toList());
     }
 
     private static StateView applyRandomEntries(RandomMixedLog log, StateView start, int format) {
@@ -405,7 +408,8 @@ class BackupImportTest {
                 }
             }
         }
-        assertThat(TestStateViews.derivedState(TestStateViews.rebuild(replica.view()))).isEqualTo(TestStateViews.derivedState(replica.view()));
+        assertThat(TestStateViews.derivedState(TestStateViews.rebuild(replica.view())))
+                .isEqualTo(TestStateViews.derivedState(replica.view()));
         return effects;
     }
 

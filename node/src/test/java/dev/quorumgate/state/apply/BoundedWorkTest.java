@@ -3,8 +3,8 @@ package dev.quorumgate.state.apply;
 import static dev.quorumgate.state.apply.LargePushes.classicHistogram;
 import static dev.quorumgate.state.apply.LargePushes.counter;
 import static dev.quorumgate.state.apply.LargePushes.gauge;
-import static dev.quorumgate.state.apply.LargePushes.groupPushes;
 import static dev.quorumgate.state.apply.LargePushes.gaugeFamilies;
+import static dev.quorumgate.state.apply.LargePushes.groupPushes;
 import static dev.quorumgate.state.apply.LargePushes.nativeHistogram;
 import static dev.quorumgate.state.apply.TestPushes.key;
 import static dev.quorumgate.state.apply.TestPushes.post;
@@ -108,7 +108,8 @@ class BoundedWorkTest {
                 put(key("a"), gauge("f", 100_000, "instance")),
                 put(key("a", "zone", "eu"), gauge("f", 200_000)),
                 put(key("names"), gaugeFamilies("n", NAMES)),
-                new Command.PushGroups(castToPushes(groupPushes(1000, i -> key("many", "i", "i" + i), gaugeFamilies("n", 50))))));
+                new Command.PushGroups(
+                        castToPushes(groupPushes(1000, i -> key("many", "i", "i" + i), gaugeFamilies("n", 50))))));
         replica.run(new Command.Delete(key("names")));
 
         assertThat(replica.run(Command.Restore.of(List.of(key("names")), PushPolicy.CHECKED)))
@@ -231,12 +232,14 @@ class BoundedWorkTest {
         assertThat(outcomes.get(100)).isEqualTo(Outcome.ACCEPTED);
         assertThat(replica.view().groupDigest(SUM))
                 .as("a deferred push has no effect")
-                .isEqualTo(CommandExecutor.dryRun(before, commands.get(0)).next().groupDigest(SUM));
+                .isEqualTo(
+                        CommandExecutor.dryRun(before, commands.get(0)).next().groupDigest(SUM));
     }
 
     @Test
     void defersExcessCommandsOfOversizedLogEntry() {
-        List<Outcome> outcomes = replica.applyEntry(groupPushes(5000, i -> key("a", "i", "i" + i), gaugeFamilies("n", 12)));
+        List<Outcome> outcomes =
+                replica.applyEntry(groupPushes(5000, i -> key("a", "i", "i" + i), gaugeFamilies("n", 12)));
 
         assertThat(Collections.frequency(outcomes, Outcome.ACCEPTED))
                 .isBetween(512, 4000)
@@ -245,8 +248,8 @@ class BoundedWorkTest {
 
     @Test
     void computesUsageOfManyRegexRulesWithinWorkLimit() {
-        replica.applyAll(
-                groupPushes(20_000, i -> key("build", "repo", "org/team" + i % 100 + "/project" + i % 300, "run", "r" + i)));
+        replica.applyAll(groupPushes(
+                20_000, i -> key("build", "repo", "org/team" + i % 100 + "/project" + i % 300, "run", "r" + i)));
         Command.SetRules rules = TestRules.set(IntStream.range(0, 100)
                 .mapToObj(i -> "- {match: '{repo=~\".*/team" + i + "/.*\"}', max_groups: 500}\n")
                 .collect(Collectors.joining("", "rules:\n", "")));
@@ -290,7 +293,8 @@ class BoundedWorkTest {
         GroupSelector slow =
                 Selectors.of(List.of(Selectors.matcher("long", LabelMatcher.Operator.MATCHES, ".*one.*two.*")));
 
-        assertThatThrownBy(() -> Selection.forCommand(slow).selectFrom(replica.view().byKey()))
+        assertThatThrownBy(() ->
+                        Selection.forCommand(slow).selectFrom(replica.view().byKey()))
                 .hasMessageContaining("one very long label value");
     }
 

@@ -46,7 +46,8 @@ class CommandPermissionsTest {
                         1000,
                         ""),
                 new Command.Delete(OTHER_TEAM),
-                new Command.ChangeSeries(OTHER_TEAM, Command.SeriesAction.DELETE, List.of(), OptionalLong.empty(), false),
+                new Command.ChangeSeries(
+                        OTHER_TEAM, Command.SeriesAction.DELETE, List.of(), OptionalLong.empty(), false),
                 new Command.RestoreSeries(OTHER_TEAM, 1, true, LIMITS));
     }
 

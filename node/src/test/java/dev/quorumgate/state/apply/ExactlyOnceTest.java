@@ -111,7 +111,8 @@ class ExactlyOnceTest {
     }
 
     private double total() {
-        return NaiveRules.counterValues(List.of(view.family(KEY, "c").orElseThrow().family()))
+        return NaiveRules.counterValues(
+                        List.of(view.family(KEY, "c").orElseThrow().family()))
                 .values()
                 .iterator()
                 .next();

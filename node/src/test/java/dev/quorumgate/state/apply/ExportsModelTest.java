@@ -3,12 +3,12 @@ package dev.quorumgate.state.apply;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.attributes;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialHistogram;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.ofProcess;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
@@ -100,7 +100,9 @@ class ExportsModelTest {
 
         floodWithSenders("busy");
 
-        assertThat(node.export(exportRequest("quiet", "q", start, now(), 7)).refusedPoints().formatMessage())
+        assertThat(node.export(exportRequest("quiet", "q", start, now(), 7))
+                        .refusedPoints()
+                        .formatMessage())
                 .contains("--otlp.sender-memory");
         assertThat(total("quiet")).isEqualTo(5);
     }
@@ -133,7 +135,8 @@ class ExportsModelTest {
                         "h",
                         DELTA,
                         IntStream.range(0, 2000)
-                                .mapToObj(i -> histogramPoint(bounds, List.of(3)).addAllAttributes(attributes("i=" + i)))
+                                .mapToObj(
+                                        i -> histogramPoint(bounds, List.of(3)).addAllAttributes(attributes("i=" + i)))
                                 .toArray(HistogramDataPoint.Builder[]::new)));
 
         assertThat(largeNode.export(large).refusedPoints()).isEqualTo(RefusedPoints.NONE);
@@ -241,7 +244,8 @@ class ExportsModelTest {
         return node.total(job, "c_total").getCounter().getValue();
     }
 
-    private static ExportMetricsServiceRequest exportRequest(String job, String instance, long start, long time, int value) {
+    private static ExportMetricsServiceRequest exportRequest(
+            String job, String instance, long start, long time, int value) {
         return request(resource(
                 "telemetry.sdk.name=any service.name=" + job + " service.instance.id=" + instance,
                 counter(

@@ -108,7 +108,11 @@ class GroupTombstoneScenes {
     @ParameterizedTest
     @CsvSource({"instance, 0", "instance, 5", "db, 5"})
     void expiresManyUnfinishedRunsAndOneSuccessfulRun(String label, int successIndex) {
-        stage.runBatched(14, i -> i == successIndex ? exitPing(key("etl", label, "a"), "", 0) : startPing(hostKey("c" + (10 + i)), ""));
+        stage.runBatched(
+                14,
+                i -> i == successIndex
+                        ? exitPing(key("etl", label, "a"), "", 0)
+                        : startPing(hostKey("c" + (10 + i)), ""));
         stage.expireGroups();
         stage.run(exitPing(hostKey("c23"), "", 0), new Command.Delete(key("etl")));
     }

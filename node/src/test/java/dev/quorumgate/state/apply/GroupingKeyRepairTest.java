@@ -117,7 +117,8 @@ class GroupingKeyRepairTest {
     void upgradeMergesSeriesIntoGroupCreatedByUncheckedImport() throws IOException {
         setUpWithLogFormat(LogFormat.BOUNDED_WORK);
         totals.push(JOB, HOST_SAMPLE);
-        Command.Push unchecked = (Command.Push) TestPushes.putUnchecked(JOB, TestRules.parseFamilies(HOST_SAMPLE + "\n"));
+        Command.Push unchecked =
+                (Command.Push) TestPushes.putUnchecked(JOB, TestRules.parseFamilies(HOST_SAMPLE + "\n"));
         replica.run(unchecked.asImport(new Command.ImportMetadata(1, 0)));
 
         upgradeLogFormat();
@@ -196,7 +197,8 @@ class GroupingKeyRepairTest {
 
     @Test
     void repeatedImportSkipsRenamedGroupEvenAfterDeletion() {
-        Command imported = TotalsReplica.post(EMPTY_INSTANCE, "old_total 100").asImport(new Command.ImportMetadata(1, 0));
+        Command imported =
+                TotalsReplica.post(EMPTY_INSTANCE, "old_total 100").asImport(new Command.ImportMetadata(1, 0));
         replica.run(imported);
         totals.setRule("aggregate: true");
         totals.push(JOB, HOST_SAMPLE);

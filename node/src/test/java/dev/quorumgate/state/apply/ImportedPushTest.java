@@ -130,7 +130,8 @@ class ImportedPushTest {
 
     @Test
     void olderLogFormatDoesNotTrackImportedGroups() {
-        List<Command> commands = List.of(importCommand(5, 0), new Command.Delete(KEY), importCommand(5, 0), importCommand(5, 7));
+        List<Command> commands =
+                List.of(importCommand(5, 0), new Command.Delete(KEY), importCommand(5, 0), importCommand(5, 7));
 
         view = CommandExecutor.apply(view, new Batch(0, NOW, commands, LogFormat.RULES, OptionalLong.of(1 << 20)))
                 .next();

@@ -3,8 +3,8 @@ package dev.quorumgate.state.apply;
 import static dev.quorumgate.state.apply.LargePushes.classicHistogram;
 import static dev.quorumgate.state.apply.LargePushes.counter;
 import static dev.quorumgate.state.apply.LargePushes.gauge;
-import static dev.quorumgate.state.apply.LargePushes.groupPushes;
 import static dev.quorumgate.state.apply.LargePushes.gaugeFamilies;
+import static dev.quorumgate.state.apply.LargePushes.groupPushes;
 import static dev.quorumgate.state.apply.LargePushes.nativeHistogram;
 import static dev.quorumgate.state.apply.TestPushes.key;
 import static dev.quorumgate.state.apply.TestPushes.put;
@@ -38,7 +38,8 @@ class LargeRequestsTest {
 
     @Test
     void accepts1000NewGroupsWith100MetricsEach() {
-        assertRejectedOnlyInFormat7(multiGroupPush(groupPushes(1000, i -> key("a", "instance", "i" + i), gaugeFamilies("n", 100))));
+        assertRejectedOnlyInFormat7(
+                multiGroupPush(groupPushes(1000, i -> key("a", "instance", "i" + i), gaugeFamilies("n", 100))));
 
         assertThat(replica.view().pushedSeriesCount()).isEqualTo(100_000);
     }
@@ -55,7 +56,8 @@ class LargeRequestsTest {
     void accepts1000GroupsWith100RegexRules() {
         replica.run(regexRules());
 
-        assertRejectedOnlyInFormat7(multiGroupPush(groupPushes(1000, i -> key("a", "repo", "org/team" + i % 100 + "/project" + i))));
+        assertRejectedOnlyInFormat7(multiGroupPush(
+                groupPushes(1000, i -> key("a", "repo", "org/team" + i % 100 + "/project" + i))));
     }
 
     @Test
@@ -88,7 +90,8 @@ class LargeRequestsTest {
     void rejectsSmallRequestThatReplacesTooManyMetricNames() {
         replica.applyAll(groupPushes(4, i -> key("a", "i", "i" + i), gaugeFamilies("n", 16_000)));
 
-        assertRejectedAsTooLarge(multiGroupPush(groupPushes(4, i -> key("a", "i", "i" + i))), "replaces have too many metric names");
+        assertRejectedAsTooLarge(
+                multiGroupPush(groupPushes(4, i -> key("a", "i", "i" + i))), "replaces have too many metric names");
     }
 
     @Test
@@ -96,7 +99,8 @@ class LargeRequestsTest {
         replica.run(regexRules());
 
         assertRejectedAsTooLarge(
-                multiGroupPush(groupPushes(10, i -> key("a", "repo", "x".repeat(1000) + i))), "regular expressions in the rules");
+                multiGroupPush(groupPushes(10, i -> key("a", "repo", "x".repeat(1000) + i))),
+                "regular expressions in the rules");
     }
 
     @Test

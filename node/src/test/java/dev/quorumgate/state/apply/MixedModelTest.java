@@ -37,8 +37,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests that no mix of commands crashes a node, makes replicas diverge, or hides an acknowledged value.
  *
- * <p>Two replicas apply a {@link RandomMixedLog}, and one of them is reloaded after each entry. {@code -Dmixed.seeds=N} runs
- * the seeds below N, and {@code -Dmixed.first=N} skips them.
+ * <p>Two replicas apply a {@link RandomMixedLog}, and one of them is reloaded after each entry. {@code -Dmixed.seeds=N}
+ * runs the seeds below N, and {@code -Dmixed.first=N} skips them.
  */
 class MixedModelTest {
     private static final int ENTRIES = 250;
@@ -122,7 +122,9 @@ class MixedModelTest {
 
         assertThat(reloadedTransition.outcomes()).as("outcomes of %s", batch).isEqualTo(transition.outcomes());
         assertThat(reloadedTransition.steps()).as("steps of %s", batch).isEqualTo(transition.steps());
-        assertThat(TestStateViews.derivedState(reloaded)).as("view after %s", batch).isEqualTo(TestStateViews.derivedState(running));
+        assertThat(TestStateViews.derivedState(reloaded))
+                .as("view after %s", batch)
+                .isEqualTo(TestStateViews.derivedState(running));
         running.byKey()
                 .forEachEntry((key, group) -> group.families().toList().forEach(groupFamily -> {
                     for (MetricCursor series = groupFamily.family().cursor(); series.nextMetric(); ) {
@@ -221,17 +223,21 @@ class MixedModelTest {
                         family.type() == MetricType.COUNTER || family.type().hasSumAndCount();
                 Samples.of(
                                 family,
-                                series -> aggregation.map(rule -> aggregatedSeriesName(series, rule)).orElse(series))
+                                series -> aggregation
+                                        .map(rule -> aggregatedSeriesName(series, rule))
+                                        .orElse(series))
                         .forEach((series, value) -> {
                             assertThat(after.get(series))
                                     .as("%s of %s", series, push)
                                     .isNotNull();
                             // A new bucket starts with the earlier observations below its bound.
                             boolean isNewBound = series.contains("_bucket") && !before.containsKey(series);
-                            if (aggregation.isEmpty() || (isAdditive && isOnlyPush && !isNewBound && !wasTotalReset(series, value))) {
+                            if (aggregation.isEmpty()
+                                    || (isAdditive && isOnlyPush && !isNewBound && !wasTotalReset(series, value))) {
                                 assertThat(after.get(series))
                                         .as("%s of %s", series, push)
-                                        .isEqualTo(value + (aggregation.isEmpty() ? 0 : before.getOrDefault(series, 0.0)));
+                                        .isEqualTo(
+                                                value + (aggregation.isEmpty() ? 0 : before.getOrDefault(series, 0.0)));
                             }
                         });
             }

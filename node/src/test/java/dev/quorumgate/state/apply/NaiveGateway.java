@@ -68,7 +68,8 @@ final class NaiveGateway implements Command.Visitor<String> {
     static String describe(Outcome outcome) {
         if (outcome instanceof Outcome.Accepted accepted) {
             Hint hint = accepted.hint().orElse(null);
-            return "deleted " + accepted.deletedGroups() + (hint instanceof Hint.NoSuchGroup noSuchGroup ? " of " + noSuchGroup : "");
+            return "deleted " + accepted.deletedGroups()
+                    + (hint instanceof Hint.NoSuchGroup noSuchGroup ? " of " + noSuchGroup : "");
         }
         return outcome instanceof Outcome.Rejected rejected
                 ? "refused " + rejected.position() + " " + rejected.cause()
@@ -201,8 +202,8 @@ final class NaiveGateway implements Command.Visitor<String> {
     }
 
     /**
-     * Returns the series in the format of {@link TestStateViews#exposedSeries}, including each group's push time and failure
-     * time gauges.
+     * Returns the series in the format of {@link TestStateViews#exposedSeries}, including each group's push time and
+     * failure time gauges.
      */
     List<String> exposedSeries() {
         List<String> series = new ArrayList<>();
@@ -247,7 +248,8 @@ final class NaiveGateway implements Command.Visitor<String> {
         }
         for (Map.Entry<String, MetricType> entry : types.entrySet()) {
             String name = entry.getKey();
-            boolean hasBuckets = entry.getValue() == MetricType.HISTOGRAM || entry.getValue() == MetricType.GAUGE_HISTOGRAM;
+            boolean hasBuckets =
+                    entry.getValue() == MetricType.HISTOGRAM || entry.getValue() == MetricType.GAUGE_HISTOGRAM;
             if ((hasBuckets || entry.getValue() == MetricType.SUMMARY)
                     && (types.containsKey(name + "_sum") || types.containsKey(name + "_count"))) {
                 return false;
@@ -263,11 +265,15 @@ final class NaiveGateway implements Command.Visitor<String> {
         TreeMap<String, List<MetricFamily>> familiesByName = new TreeMap<>();
         groups.forEach((key, group) -> {
             for (MetricFamily family : List.of(
-                    TimeFamilies.pushTimeGauge(key, group.pushTime), TimeFamilies.failureTimeGauge(key, group.failureTime))) {
-                familiesByName.computeIfAbsent(family.name(), any -> new ArrayList<>()).add(family);
+                    TimeFamilies.pushTimeGauge(key, group.pushTime),
+                    TimeFamilies.failureTimeGauge(key, group.failureTime))) {
+                familiesByName
+                        .computeIfAbsent(family.name(), any -> new ArrayList<>())
+                        .add(family);
             }
-            group.families.forEach((name, family) ->
-                    familiesByName.computeIfAbsent(name, any -> new ArrayList<>()).add(family));
+            group.families.forEach((name, family) -> familiesByName
+                    .computeIfAbsent(name, any -> new ArrayList<>())
+                    .add(family));
         });
         return familiesByName;
     }

@@ -123,11 +123,13 @@ final class NaiveRules {
         next.put(key, group);
         for (Rule rule : rules.list()) {
             if (seriesCounts(next, rule).sum()
-                    > Math.max(rule.limits().series(), seriesCounts(groups, rule).sum())) {
+                    > Math.max(
+                            rule.limits().series(), seriesCounts(groups, rule).sum())) {
                 return group.series.size() > rule.limits().series() ? "TOO_LARGE" : "RULE_LIMIT";
             }
             if (seriesCounts(next, rule).count()
-                    > Math.max(rule.limits().groups(), seriesCounts(groups, rule).count())) {
+                    > Math.max(
+                            rule.limits().groups(), seriesCounts(groups, rule).count())) {
                 return "RULE_LIMIT";
             }
         }

@@ -2,11 +2,11 @@ package dev.quorumgate.state.apply;
 
 import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialHistogram;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
@@ -98,7 +98,11 @@ public final class RandomExports {
     }
 
     private record SentExport(
-            SimulatedProcess process, int from, int to, ExportMetricsServiceRequest request, AtomicBoolean hasArrived) {}
+            SimulatedProcess process,
+            int from,
+            int to,
+            ExportMetricsServiceRequest request,
+            AtomicBoolean hasArrived) {}
 
     private record Deletion(String job, long id, long timeNanos, List<Integer> observations) {}
 
@@ -198,7 +202,8 @@ public final class RandomExports {
      */
     private void fork() {
         SimulatedProcess parent = processes.stream()
-                .filter(each -> each.canFork && each.reportedCount > 0 && each.reportedCount == each.observations.size())
+                .filter(each ->
+                        each.canFork && each.reportedCount > 0 && each.reportedCount == each.observations.size())
                 .findFirst()
                 .orElse(null);
         SimulatedProcess child = new SimulatedProcess(parent);
@@ -257,7 +262,9 @@ public final class RandomExports {
     private void deliver(SentExport sent) {
         SimulatedProcess process = sent.process;
         ExportResult result = node.export(sent.request);
-        assertThat(result.refusedPoints().count()).as(result.refusedPoints().formatMessage()).isEqualTo(result.evictedSenderPoints());
+        assertThat(result.refusedPoints().count())
+                .as(result.refusedPoints().formatMessage())
+                .isEqualTo(result.evictedSenderPoints());
         forgottenPoints += result.evictedSenderPoints();
         int from = process.isDelta ? sent.from : Math.min(process.reportedCount, sent.to);
         if (!sent.hasArrived.getAndSet(true) && result.evictedSenderPoints() == 0) {

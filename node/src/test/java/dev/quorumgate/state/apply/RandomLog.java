@@ -68,7 +68,8 @@ public final class RandomLog {
             for (int j = 1 + random.nextInt(3); j > 0; j--) {
                 commands.add(randomCommand());
             }
-            batches.add(new Batch(index, time, commands, isUntypedCompatible ? LogFormat.IMPORTS : 3, OptionalLong.empty()));
+            batches.add(new Batch(
+                    index, time, commands, isUntypedCompatible ? LogFormat.IMPORTS : 3, OptionalLong.empty()));
         }
         return batches;
     }

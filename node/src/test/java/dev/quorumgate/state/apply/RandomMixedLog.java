@@ -117,16 +117,21 @@ public final class RandomMixedLog {
             case 0 -> randomRules();
             case 1, 2 ->
                 new Command.Expire(
-                        view.rules().clock().nowNanos(), TimeUnit.SECONDS.toNanos(1), randomList(3, this::pickStoredKey));
+                        view.rules().clock().nowNanos(),
+                        TimeUnit.SECONDS.toNanos(1),
+                        randomList(3, this::pickStoredKey));
             case 3, 4 -> randomSeriesChange(pick(List.of(Command.SeriesAction.MERGE, Command.SeriesAction.EXPIRE)));
             case 5 ->
-                oneIn(4) ? new Command.Resume(random.nextInt(2)) : new Command.KeyedPush(randomPush(), randomIdempotencyKey());
+                oneIn(4)
+                        ? new Command.Resume(random.nextInt(2))
+                        : new Command.KeyedPush(randomPush(), randomIdempotencyKey());
             case 6 ->
-                randomPush().asImport(new Command.ImportMetadata(
-                        view.position().timeNanos() - pick(List.of(0L, 100_000_000_000L)),
-                        pick(List.of(0L, TestExports.TIME)),
-                        oneIn(2),
-                        oneIn(2)));
+                randomPush()
+                        .asImport(new Command.ImportMetadata(
+                                view.position().timeNanos() - pick(List.of(0L, 100_000_000_000L)),
+                                pick(List.of(0L, TestExports.TIME)),
+                                oneIn(2),
+                                oneIn(2)));
             case 7, 8, 9 ->
                 new Command.Request(
                         randomClientCommand(),
@@ -154,7 +159,8 @@ public final class RandomMixedLog {
             case 1, 2 -> new Command.Delete(pickStoredKey());
             case 3 -> new Command.DeleteGroups(randomList(3, this::pickStoredKey));
             case 4, 5 ->
-                Command.Restore.of(randomList(2, () -> pickKey(view.history().trash().byKey())), randomPushRules());
+                Command.Restore.of(
+                        randomList(2, () -> pickKey(view.history().trash().byKey())), randomPushRules());
             case 6, 7 -> randomSeriesChange(Command.SeriesAction.DELETE);
             case 8, 9 -> randomSeriesRestore();
             case 10 ->
@@ -170,7 +176,8 @@ public final class RandomMixedLog {
 
     private Command randomRules() {
         String yaml = "rules:\n"
-                + String.join("", randomList(4, () -> "- {match: '%s', %s}\n".formatted(pick(SELECTORS), pick(SETTINGS))));
+                + String.join(
+                        "", randomList(4, () -> "- {match: '%s', %s}\n".formatted(pick(SELECTORS), pick(SETTINGS))));
         if (oneIn(3)) {
             yaml += "- {match: '{}', resource_labels: [env]}\n";
         }
@@ -183,10 +190,13 @@ public final class RandomMixedLog {
     private Command.Push randomPush() {
         while (true) {
             List<PushedFamily> families = new ArrayList<>();
-            for (String name : new TreeSet<>(
-                    randomList(3, () -> hasBucketLabelKeys && oneIn(3) ? pick(List.of("y_bucket", "batch_bucket")) : pick(NAMES)))) {
+            for (String name : new TreeSet<>(randomList(
+                    3,
+                    () -> hasBucketLabelKeys && oneIn(3) ? pick(List.of("y_bucket", "batch_bucket")) : pick(NAMES)))) {
                 families.add(
-                        oneIn(30) ? TestPushes.family(name, MetricType.GAUGE) : TestRules.parseFamilies(randomFamilyText(name))[0]);
+                        oneIn(30)
+                                ? TestPushes.family(name, MetricType.GAUGE)
+                                : TestRules.parseFamilies(randomFamilyText(name))[0]);
             }
             Command command = TestPushes.command(
                     randomKey(),
@@ -202,7 +212,8 @@ public final class RandomMixedLog {
 
     private String randomFamilyText(String name) {
         String defaultType = name.equals("runs_total") ? "counter" : name.equals("batch") ? "histogram" : "untyped";
-        String type = oneIn(3) ? pick(List.of("untyped", "untyped", "gauge", "gauge", "counter", "summary")) : defaultType;
+        String type =
+                oneIn(3) ? pick(List.of("untyped", "untyped", "gauge", "gauge", "counter", "summary")) : defaultType;
         String lines = switch (type) {
             case "histogram" ->
                 "%1$s_bucket{%2$sle=\"" + (oneIn(9) ? 2 : 1)
@@ -221,14 +232,14 @@ public final class RandomMixedLog {
     private Command randomExport() {
         String process = "service.name=%s service.instance.id=%d env=%s"
                 .formatted(randomJob(), random.nextInt(2), pick(List.of("", "x")));
-        ExportedResource resource = TestExports.read(TestExports.request(
-                TestExports.resource(process, randomList(3, this::randomOtlpMetric).toArray(Metric.Builder[]::new))));
+        ExportedResource resource = TestExports.read(TestExports.request(TestExports.resource(
+                process, randomList(3, this::randomOtlpMetric).toArray(Metric.Builder[]::new))));
         List<String> labels = oneIn(20)
                 ? List.of()
                 : view.rules().document().resourceLabelsOf(resource.job(), SelectorMatcher.DIRECT);
         PushPolicy flags = randomPushRules();
-        ExportCommands.ChunkedExport parts =
-                ExportCommands.splitIntoChunks(resource.groupingKey(labels), resource.process(), resource.families(), flags);
+        ExportCommands.ChunkedExport parts = ExportCommands.splitIntoChunks(
+                resource.groupingKey(labels), resource.process(), resource.families(), flags);
         return new Command.Export(
                 resource.groupingKey(labels),
                 labels,
@@ -250,11 +261,13 @@ public final class RandomMixedLog {
             case 0, 1 ->
                 TestExports.gauge(
                         pick(List.of("batch.count", "batch.count", "batch.sum", "batch", "z")), random.nextInt(9));
-            case 2, 3 -> TestExports.histogram("batch", temporality, TestExports.histogramPoint(List.of(1.0), observations));
+            case 2, 3 ->
+                TestExports.histogram("batch", temporality, TestExports.histogramPoint(List.of(1.0), observations));
             case 4 ->
                 oneIn(2)
                         ? TestExports.upDownCounter("z", temporality, 1)
-                        : TestExports.exponentialHistogram("batch", temporality, TestExports.exponentialPoint(observations));
+                        : TestExports.exponentialHistogram(
+                                "batch", temporality, TestExports.exponentialPoint(observations));
             default ->
                 TestExports.counter(
                         "runs",
@@ -318,8 +331,8 @@ public final class RandomMixedLog {
         view.history()
                 .trash()
                 .series()
-                .forEachEntry((id, series) ->
-                        restores.add(new Command.RestoreSeries(series.key(), id, flags.checked(), flags.storeLimits())));
+                .forEachEntry((id, series) -> restores.add(
+                        new Command.RestoreSeries(series.key(), id, flags.checked(), flags.storeLimits())));
         return restores.isEmpty() ? new Command.RestoreSeries(randomKey(), 1, true, TIGHT) : pick(restores);
     }
 

@@ -49,8 +49,9 @@ public final class RandomRunLog {
         for (int i = 0; i < count; i++) {
             long time = view.position().timeNanos()
                     + TimeUnit.SECONDS.toNanos(i == 0 ? 1_700_000_000 : pick(List.of(0, 1, 60, 60, 60, -500, 90_000)));
-            List<Command> commands =
-                    Stream.generate(this::randomCommand).limit(1 + random.nextInt(3)).toList();
+            List<Command> commands = Stream.generate(this::randomCommand)
+                    .limit(1 + random.nextInt(3))
+                    .toList();
             batches.add(new Batch(
                     view.position().appliedIndex() + 1, time, commands, LogFormat.NEWEST, OptionalLong.of(1 << 20)));
             view = CommandExecutor.apply(view, batches.get(i)).next();
@@ -66,7 +67,10 @@ public final class RandomRunLog {
                         .limit(4)
                         .collect(Collectors.joining("", "rules:\n", "")));
             case 1, 2 ->
-                new Command.Expire(view.rules().clock().nowNanos(), TimeUnit.SECONDS.toNanos(1), List.of(randomKey(), randomKey()));
+                new Command.Expire(
+                        view.rules().clock().nowNanos(),
+                        TimeUnit.SECONDS.toNanos(1),
+                        List.of(randomKey(), randomKey()));
             case 3 -> random.nextInt(5) == 0 ? new Command.Wipe() : new Command.Delete(randomKey());
             case 16 ->
                 new Command.DeleteGroups(

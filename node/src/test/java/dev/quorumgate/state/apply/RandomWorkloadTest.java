@@ -2,8 +2,8 @@ package dev.quorumgate.state.apply;
 
 import static dev.quorumgate.state.apply.LargePushes.counter;
 import static dev.quorumgate.state.apply.LargePushes.gauge;
-import static dev.quorumgate.state.apply.LargePushes.groupPushes;
 import static dev.quorumgate.state.apply.LargePushes.gaugeFamilies;
+import static dev.quorumgate.state.apply.LargePushes.groupPushes;
 import static dev.quorumgate.state.apply.LargePushes.nativeHistogram;
 import static dev.quorumgate.state.apply.TestPushes.key;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -116,8 +116,8 @@ class RandomWorkloadTest {
         GroupSelector selector =
                 Selectors.of(List.of(Selectors.matcher("job", LabelMatcher.Operator.MATCHES, job + ".*")));
 
-        replica.run(
-                Command.DeleteMatching.asOfSequence(replica.view().position().sequence(), selector, OptionalLong.empty()));
+        replica.run(Command.DeleteMatching.asOfSequence(
+                replica.view().position().sequence(), selector, OptionalLong.empty()));
 
         assertThat(replica.view().hasJob(job)).isFalse();
     }
@@ -145,7 +145,8 @@ class RandomWorkloadTest {
     /** Applies many pushes in one log entry, so that some are rejected or deferred. */
     private void pushManyInOneEntry() {
         Command.Push addition = (Command.Push) TestPushes.put(key("sum"), nativeHistogram("h", 45, 1), counter("c", 1));
-        List<Command> commands = new ArrayList<>(groupPushes(200, i -> key(randomJob(), "instance", "i" + i), gauge("f0", 50)));
+        List<Command> commands =
+                new ArrayList<>(groupPushes(200, i -> key(randomJob(), "instance", "i" + i), gauge("f0", 50)));
         commands.add(new Command.PushGroups(Collections.nCopies(150, addition)));
         commands.addAll(Collections.nCopies(20, addition));
         commands.add(TestPushes.put(key("huge"), gauge("f0", 20_000, "part")));

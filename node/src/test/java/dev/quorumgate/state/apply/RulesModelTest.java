@@ -30,7 +30,8 @@ class RulesModelTest {
             assertMatchesModel(seed, seenOutcomes);
         }
 
-        assertThat(seenOutcomes).containsExactlyInAnyOrder("ok", "expired", "DENIED", "KEY_REUSED", "RULE_LIMIT", "TOO_LARGE");
+        assertThat(seenOutcomes)
+                .containsExactlyInAnyOrder("ok", "expired", "DENIED", "KEY_REUSED", "RULE_LIMIT", "TOO_LARGE");
     }
 
     private static void assertMatchesModel(int seed, Set<String> seenOutcomes) {
@@ -48,8 +49,8 @@ class RulesModelTest {
                     .isEqualTo(expected);
             assertThat(describeGroups(view)).as("seed %d, %s", seed, batch).isEqualTo(model.groupsVisibleTo(""));
             for (String user : RandomRuleLog.USERS) {
-                StateView visible =
-                        view.filterByPermission(Permissions.of(view.rules().document(), List.of(user)), Permission.SCRAPE);
+                StateView visible = view.filterByPermission(
+                        Permissions.of(view.rules().document(), List.of(user)), Permission.SCRAPE);
                 assertThat(describeGroups(visible)).isEqualTo(model.groupsVisibleTo(user));
                 assertThat(TestStateViews.exposedSeries(visible)).hasSize((int) visible.seriesCount());
             }

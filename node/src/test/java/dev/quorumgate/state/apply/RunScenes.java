@@ -1,7 +1,7 @@
 package dev.quorumgate.state.apply;
 
-import static dev.quorumgate.state.apply.ScenarioReplica.settingsPing;
 import static dev.quorumgate.state.apply.ScenarioReplica.exitPing;
+import static dev.quorumgate.state.apply.ScenarioReplica.settingsPing;
 import static dev.quorumgate.state.apply.ScenarioReplica.startPing;
 import static dev.quorumgate.state.apply.TestPushes.key;
 import static dev.quorumgate.state.apply.TotalsReplica.post;

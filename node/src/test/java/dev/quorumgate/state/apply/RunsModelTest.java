@@ -28,7 +28,8 @@ class RunsModelTest {
         StateView restarted = StateView.EMPTY;
         for (Batch batch : new RandomRunLog(seed).generateBatches(200)) {
             running = CommandExecutor.apply(running, batch).next();
-            restarted = TestStateViews.rebuild(CommandExecutor.apply(restarted, batch).next());
+            restarted = TestStateViews.rebuild(
+                    CommandExecutor.apply(restarted, batch).next());
 
             Instant now = Instant.ofEpochSecond(100, running.position().timeNanos());
             List<Job> jobs = evaluateJobs(running, now);

@@ -33,7 +33,9 @@ class StateMachineModelTest {
 
     static LongStream seeds() {
         String seedProperty = System.getProperty("sim.seed");
-        return seedProperty == null ? LongStream.range(0, Seeds.count(80, 300)) : LongStream.of(Long.parseLong(seedProperty));
+        return seedProperty == null
+                ? LongStream.range(0, Seeds.count(80, 300))
+                : LongStream.of(Long.parseLong(seedProperty));
     }
 
     static LongStream fewSeeds() {
@@ -140,10 +142,12 @@ class StateMachineModelTest {
     private static long countHiddenFamilies(StateView view) {
         AtomicLong withheld = new AtomicLong();
         view.byName()
-                .forEachEntry((name, indexEntry) -> indexEntry.groupsByType()
+                .forEachEntry((name, indexEntry) -> indexEntry
+                        .groupsByType()
                         .forEach(holders -> holders.byKey().forEachEntry((key, duplicates) -> {
-                            boolean isExposed =
-                                    !indexEntry.isWithheld() && indexEntry.exposedGroups().contains(holders) && duplicates == 0;
+                            boolean isExposed = !indexEntry.isWithheld()
+                                    && indexEntry.exposedGroups().contains(holders)
+                                    && duplicates == 0;
                             withheld.addAndGet(isExposed ? 0 : 1);
                         })));
         return withheld.get();

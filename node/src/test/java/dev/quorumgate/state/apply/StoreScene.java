@@ -1,13 +1,13 @@
 package dev.quorumgate.state.apply;
 
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
-import static dev.quorumgate.state.apply.ScenarioReplica.settingsPing;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.state.apply.ScenarioReplica.exitPing;
-import static dev.quorumgate.state.apply.ScenarioReplica.withIdempotencyKey;
+import static dev.quorumgate.state.apply.ScenarioReplica.settingsPing;
 import static dev.quorumgate.state.apply.ScenarioReplica.startPing;
+import static dev.quorumgate.state.apply.ScenarioReplica.withIdempotencyKey;
 import static dev.quorumgate.state.apply.TestPushes.key;
 import static dev.quorumgate.state.apply.TotalsReplica.post;
 
@@ -60,7 +60,9 @@ class StoreScene {
         stage.export("etl", 0);
         for (double bound : List.of(5.0, 10.0)) {
             stage.exports.export(TestExports.ofProcess(
-                    "p" + bound, gauge("depth", 3), histogram("step", DELTA, histogramPoint(List.of(bound), List.of(3)))));
+                    "p" + bound,
+                    gauge("depth", 3),
+                    histogram("step", DELTA, histogramPoint(List.of(bound), List.of(3)))));
         }
     }
 

@@ -79,8 +79,9 @@ class TableQuotaTest {
 
     private void fillTables() {
         replica.run(TestRules.set("rules: [{match: '{job=\"sums\"}', aggregate: true}]"));
-        replica.applyAll(
-                IntStream.range(0, ROWS).mapToObj(TableQuotaTest::idempotentPush).toList());
+        replica.applyAll(IntStream.range(0, ROWS)
+                .mapToObj(TableQuotaTest::idempotentPush)
+                .toList());
         for (int i = 0; i < ROWS; i++) {
             export(i);
             replica.applyAll(List.of(

@@ -53,14 +53,16 @@ class TableScenes {
         stage.export("quiet", 0);
         stage.runAfter(Duration.ofHours(1).plusNanos(offset));
         IntStream.range(1, 4).forEach(i -> stage.export("busy", i));
-        shrinkTablesTo(new TableQuota(0, stage.replica.view().history().senders().bytes() - 1, 0));
+        shrinkTablesTo(
+                new TableQuota(0, stage.replica.view().history().senders().bytes() - 1, 0));
     }
 
     @Test
     void shrinksTablesAcrossSeveralLogEntries() {
         stage.setRule("aggregate: true");
         stage.runBatched(3500, i -> withIdempotencyKey(INCREMENT, i));
-        stage.runBatched(1400, i -> i % 2 == 0 ? post(key("job" + i), "m 1") : new Command.Delete(key("job" + (i - 1))));
+        stage.runBatched(
+                1400, i -> i % 2 == 0 ? post(key("job" + i), "m 1") : new Command.Delete(key("job" + (i - 1))));
         IntStream.range(0, 300).forEach(i -> stage.export("job" + i % 20, i));
         shrinkTablesTo(new TableQuota(2000, 2000, 10));
         stage.export("job0", 0);

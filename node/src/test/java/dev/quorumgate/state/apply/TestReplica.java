@@ -35,7 +35,9 @@ public final class TestReplica {
     private static final long ALLOCATED_BYTES_PER_STEP = 200;
     private static final long ALLOCATED_BYTES_BASE = 8 << 20;
 
-    /** The fuzzer and the coverage agent rewrite each class while it is loaded, which allocates far more than an entry. */
+    /**
+     * The fuzzer and the coverage agent rewrite each class while it is loaded, which allocates far more than an entry.
+     */
     private static final boolean IS_INSTRUMENTED = System.getenv("JAZZER_FUZZ") != null
             || ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                     .anyMatch(argument -> argument.contains("org.jacoco.agent"));

@@ -109,9 +109,9 @@ class TotalsTest {
                 TotalsReplica.post(KEY, "c_total{code=\"\"} 5;x_sum 1;x_count 1;g1 1"),
                 TotalsReplica.post(KEY, "c_total 3;x_sum 1;x_count 1;g1 1"),
                 TotalsReplica.post(TestPushes.key("a", "zone", ""), "c_total 2;d_total 1"));
-        replica.setView(
-                CommandExecutor.apply(StateView.EMPTY, new Batch(1, 1, format6Commands, LogFormat.RULES, OptionalLong.of(0)))
-                        .next());
+        replica.setView(CommandExecutor.apply(
+                        StateView.EMPTY, new Batch(1, 1, format6Commands, LogFormat.RULES, OptionalLong.of(0)))
+                .next());
         assertThat(totals.samples())
                 .containsExactly(
                         "c_total 3",
@@ -223,8 +223,8 @@ class TotalsTest {
     }
 
     private Optional<Hint> importCounter(long pushedAtNanos, boolean addToTotals) {
-        Command push =
-                TotalsReplica.post(KEY, "c_total 100").asImport(new Command.ImportMetadata(pushedAtNanos, 0, false, addToTotals));
+        Command push = TotalsReplica.post(KEY, "c_total 100")
+                .asImport(new Command.ImportMetadata(pushedAtNanos, 0, false, addToTotals));
         return ((Outcome.Accepted) replica.run(push)).hint();
     }
 }

@@ -102,7 +102,8 @@ class TrashTest {
 
     @Test
     void restoreLeavesConflictingGroupInTrash() {
-        applyOnePerSecond(put(A, GAUGE), put(B), new Command.Wipe(), put(key("c"), family("m", MetricType.COUNTER, metric(1))));
+        applyOnePerSecond(
+                put(A, GAUGE), put(B), new Command.Wipe(), put(key("c"), family("m", MetricType.COUNTER, metric(1))));
 
         Outcome.Restored result = restore(A, B);
 

@@ -3,8 +3,8 @@ package dev.quorumgate.state.apply;
 import static dev.quorumgate.state.apply.LargePushes.classicHistogram;
 import static dev.quorumgate.state.apply.LargePushes.counter;
 import static dev.quorumgate.state.apply.LargePushes.gauge;
-import static dev.quorumgate.state.apply.LargePushes.groupPushes;
 import static dev.quorumgate.state.apply.LargePushes.gaugeFamilies;
+import static dev.quorumgate.state.apply.LargePushes.groupPushes;
 import static dev.quorumgate.state.apply.LargePushes.nativeHistogram;
 import static dev.quorumgate.state.apply.TestPushes.key;
 import static dev.quorumgate.state.apply.TestPushes.put;
@@ -103,8 +103,7 @@ public final class WorkLimitLog {
                 replica.view().family(SUM, "many").orElseThrow().family(),
                 metric -> !Label.format(metric.labels()).contains("7"));
         change.addFamily(replica.view().family(SUM, "n").orElseThrow().family());
-        Outcome.SeriesChanged deleted =
-                (Outcome.SeriesChanged) replica.run(change.build(Command.SeriesAction.DELETE));
+        Outcome.SeriesChanged deleted = (Outcome.SeriesChanged) replica.run(change.build(Command.SeriesAction.DELETE));
         replica.run(put(SUM, nativeHistogram("n", 1, 1)));
         replica.run(new Command.RestoreSeries(SUM, deleted.deletionId(), true, StoreLimits.UNLIMITED));
     }

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 class PushCommandsTest {
     @Test
     void rejectionNamesMetricWithTimestamp() {
-        PushedMetric timestamped = new PushedMetric(List.of(new Label("a", "b")), new byte[0], Optional.of("1234"), true);
+        PushedMetric timestamped =
+                new PushedMetric(List.of(new Label("a", "b")), new byte[0], Optional.of("1234"), true);
 
         assertThat(rejectionReason(TestPushes.put(
                         TestPushes.key("j"),

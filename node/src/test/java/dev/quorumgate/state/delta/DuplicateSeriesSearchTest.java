@@ -40,7 +40,8 @@ class DuplicateSeriesSearchTest {
                 .mapToObj(i -> (Command.Push) push("large" + i, 20))
                 .toList();
 
-        StateTransition oldLarge = CommandExecutor.apply(view, format6Batch(1, List.of(new Command.PushGroups(pushes))));
+        StateTransition oldLarge =
+                CommandExecutor.apply(view, format6Batch(1, List.of(new Command.PushGroups(pushes))));
         StateTransition oldSmall =
                 CommandExecutor.apply(view, format6Batch(1, List.of(new Command.PushGroups(pushes.subList(0, 10)))));
         StateTransition current = CommandExecutor.apply(view, batch(view, new Command.PushGroups(pushes)));
@@ -49,7 +50,8 @@ class DuplicateSeriesSearchTest {
                 .singleElement()
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
-                        rejected -> assertThat(rejected.reason()).isEqualTo(LegacyDuplicateSearch.LIMIT_EXCEEDED_MESSAGE));
+                        rejected ->
+                                assertThat(rejected.reason()).isEqualTo(LegacyDuplicateSearch.LIMIT_EXCEEDED_MESSAGE));
         assertThat(current.outcomes()).containsExactly(Outcome.ACCEPTED);
         assertThat(oldSmall.outcomes()).containsExactly(Outcome.ACCEPTED);
         assertThat(oldLarge.next().seriesCount()).isEqualTo(view.seriesCount() + 2); // the rejected group's time gauges
@@ -96,8 +98,7 @@ class DuplicateSeriesSearchTest {
                                         TestPushes.family("f", MetricType.GAUGE, metric(1999, "kind", "of its own")))))
                 .next();
 
-        assertThat(CommandExecutor.apply(view, batch(view, push("large", 2000)))
-                        .outcomes())
+        assertThat(CommandExecutor.apply(view, batch(view, push("large", 2000))).outcomes())
                 .singleElement()
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,

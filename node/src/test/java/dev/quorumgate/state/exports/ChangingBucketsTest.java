@@ -1,10 +1,10 @@
 package dev.quorumgate.state.exports;
 
 import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialHistogram;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.metrics.model.Warning;

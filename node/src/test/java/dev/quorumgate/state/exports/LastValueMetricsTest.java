@@ -2,12 +2,12 @@ package dev.quorumgate.state.exports;
 
 import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialHistogram;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.ofProcess;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.upDownCounter;
@@ -79,7 +79,10 @@ class LastValueMetricsTest {
         etl.setRule("aggregate: true, gauges: " + mode);
         for (int i = 0; i < 6; i++) {
             etl.export(
-                    "id=w" + i % 3, start + i % 3, etl.advanceClock(10), upDownCounter("inflight", CUMULATIVE, i % 3 == 2 ? 0 : 128));
+                    "id=w" + i % 3,
+                    start + i % 3,
+                    etl.advanceClock(10),
+                    upDownCounter("inflight", CUMULATIVE, i % 3 == 2 ? 0 : 128));
         }
         assertThat(etl.metricValue("inflight")).isEqualTo(256);
 
@@ -96,7 +99,11 @@ class LastValueMetricsTest {
         etl.setRule("aggregate: true, gauges: " + mode);
         etl.export("id=dead", start, etl.advanceClock(1), upDownCounter("inflight", CUMULATIVE, 128));
         etl.export(
-                "id=later", start + 2, etl.advanceClock(200), upDownCounter("inflight", CUMULATIVE, 2), upDownCounter("queued", DELTA, 5));
+                "id=later",
+                start + 2,
+                etl.advanceClock(200),
+                upDownCounter("inflight", CUMULATIVE, 2),
+                upDownCounter("queued", DELTA, 5));
         long pushTime = group().pushTimeNanos();
 
         assertThat(recomputeSumAfter(99)).isEqualTo(130);
@@ -213,7 +220,8 @@ class LastValueMetricsTest {
                     ExportingJob.summary("pause"));
         }
 
-        assertThat(List.of(etl.metricValue("seen_total"), etl.metricValue("open"))).containsOnly(5.0);
+        assertThat(List.of(etl.metricValue("seen_total"), etl.metricValue("open")))
+                .containsOnly(5.0);
         assertThat(etl.node.total("etl", "wait").getHistogram().getSampleCount())
                 .isEqualTo(2);
         assertThat(etl.node.total("etl", "wait").getHistogram().hasCreatedTimestamp())
@@ -337,8 +345,10 @@ class LastValueMetricsTest {
 
     @Test
     void warnsIfApplicationCounterMatchesDefaultHostMetricPattern() {
-        assertThat(etl.exportNewRun(counter("system.logins", CUMULATIVE, 1))).containsExactly(Warning.Kind.DEFAULT_LEVEL);
-        assertThat(etl.evaluateJob().warnings().get(0).warning().formatMessage()).contains("system_logins_total", "levels");
+        assertThat(etl.exportNewRun(counter("system.logins", CUMULATIVE, 1)))
+                .containsExactly(Warning.Kind.DEFAULT_LEVEL);
+        assertThat(etl.evaluateJob().warnings().get(0).warning().formatMessage())
+                .contains("system_logins_total", "levels");
 
         etl.setRule("levels: ['system_*']");
 

@@ -1,10 +1,10 @@
 package dev.quorumgate.state.exports;
 
 import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.upDownCounter;
 
@@ -97,6 +97,10 @@ class OddExportScenes {
 
     private void export(String process, int startSecond, int second, Metric.Builder... metrics) {
         long baseNanos = TestReplica.START_NANOS + 1;
-        etl.export(process, baseNanos + startSecond * ExportingJob.SECOND, baseNanos + second * ExportingJob.SECOND, metrics);
+        etl.export(
+                process,
+                baseNanos + startSecond * ExportingJob.SECOND,
+                baseNanos + second * ExportingJob.SECOND,
+                metrics);
     }
 }

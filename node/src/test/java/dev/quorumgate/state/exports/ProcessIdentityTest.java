@@ -94,8 +94,8 @@ class ProcessIdentityTest {
         List<Warning.Kind> actualWarnings = new ArrayList<>();
         int pid = 10;
         for (String value : values.split(" ", -1)) {
-            actualWarnings.addAll(
-                    exportRows("id=w" + pid + " process.pid=" + pid++ + " process.parent_pid=7", Double.parseDouble(value)));
+            actualWarnings.addAll(exportRows(
+                    "id=w" + pid + " process.pid=" + pid++ + " process.parent_pid=7", Double.parseDouble(value)));
         }
 
         assertThat(etl.metricValue("rows_total")).isEqualTo(4000);
@@ -106,7 +106,8 @@ class ProcessIdentityTest {
     void forkWithLowerValueThanParentIsCountedInFull() {
         exportRows("id=parent process.pid=7", 5000);
 
-        assertThat(exportRows("id=child process.pid=8 process.parent_pid=7", 900)).containsExactly(Warning.Kind.SHARED_START);
+        assertThat(exportRows("id=child process.pid=8 process.parent_pid=7", 900))
+                .containsExactly(Warning.Kind.SHARED_START);
         assertThat(etl.metricValue("rows_total")).isEqualTo(5900);
     }
 
@@ -131,7 +132,11 @@ class ProcessIdentityTest {
     void warnsAboutRunsWithoutInstanceIdOnlyIfStartTimesCollide() {
         for (int i = 0; i < 3; i++) {
             long runStart = withMilliResolution(etl.advanceClock(5));
-            assertThat(etl.export("sdk=micrometer", runStart, withMilliResolution(etl.advanceClock(5)), counter("rows", CUMULATIVE, 7)))
+            assertThat(etl.export(
+                            "sdk=micrometer",
+                            runStart,
+                            withMilliResolution(etl.advanceClock(5)),
+                            counter("rows", CUMULATIVE, 7)))
                     .isEmpty();
         }
         assertThat(etl.metricValue("rows_total")).isEqualTo(21);
@@ -172,7 +177,11 @@ class ProcessIdentityTest {
         "team=data, 2040"
     })
     void countsZeroDurationDataPointUnlessFromScrapedTarget(String process, double expected) {
-        etl.export(process, withMilliResolution(start), withMilliResolution(etl.advanceClock(15)), counter("rows", CUMULATIVE, 1010));
+        etl.export(
+                process,
+                withMilliResolution(start),
+                withMilliResolution(etl.advanceClock(15)),
+                counter("rows", CUMULATIVE, 1010));
         long restart = withMilliResolution(etl.advanceClock(15));
         etl.export(process, restart, restart, counter("rows", CUMULATIVE, 1010));
         etl.export(process, restart, withMilliResolution(etl.advanceClock(15)), counter("rows", CUMULATIVE, 1030));
@@ -193,7 +202,8 @@ class ProcessIdentityTest {
         assertThat(exportRows("id=p", 3)).containsExactly(Warning.Kind.FELL);
 
         assertThat(etl.evaluateJob().failure()).isEmpty();
-        assertThat(etl.evaluateJob().warnings().get(0).warning().formatMessage()).contains("rows_total", "fork");
+        assertThat(etl.evaluateJob().warnings().get(0).warning().formatMessage())
+                .contains("rows_total", "fork");
         etl.advanceClock(86_400);
         exportRows("id=p", 6);
         assertThat(etl.evaluateJob().warnings()).isEmpty();
@@ -243,7 +253,8 @@ class ProcessIdentityTest {
     @Test
     void treatsDecreaseAsResetIfStartTimeIsMissing() {
         IntStream.of(5, 7, 2)
-                .forEach(value -> assertThat(etl.export("id=p", 0, etl.advanceClock(60), counter("rows", CUMULATIVE, value)))
+                .forEach(value -> assertThat(
+                                etl.export("id=p", 0, etl.advanceClock(60), counter("rows", CUMULATIVE, value)))
                         .containsExactly(Warning.Kind.AMBIGUOUS));
 
         assertThat(etl.metricValue("rows_total")).isEqualTo(9);

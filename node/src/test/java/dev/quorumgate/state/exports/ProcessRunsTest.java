@@ -2,10 +2,10 @@ package dev.quorumgate.state.exports;
 
 import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -98,7 +98,8 @@ class ProcessRunsTest {
         nan.getGaugeBuilder().getDataPointsBuilder(0).clearValue();
         Supplier<HistogramDataPoint.Builder> newPoint = () -> histogramPoint(List.of(100.0), List.of(9));
         etl.exportNewRun(nan, histogram("item", CUMULATIVE, newPoint.get().setCount(0)));
-        etl.exportNewRun(histogram("item", CUMULATIVE, newPoint.get().clearBucketCounts().addBucketCounts(1)));
+        etl.exportNewRun(
+                histogram("item", CUMULATIVE, newPoint.get().clearBucketCounts().addBucketCounts(1)));
         etl.exportNewRun(histogram("item", CUMULATIVE, newPoint.get().setSum(Double.NaN)), counter("bad", DELTA, -1));
 
         assertThat(etl.metricValue("share")).isNaN();
@@ -113,7 +114,8 @@ class ProcessRunsTest {
 
     @Test
     void prefixesReservedMetricAndLabelNames() {
-        etl.exportNewRun(counter("done", DELTA, point(1, "job=a"), point(2, "job=b __x=1")), gauge("push.time.seconds", 5));
+        etl.exportNewRun(
+                counter("done", DELTA, point(1, "job=a"), point(2, "job=b __x=1")), gauge("push.time.seconds", 5));
 
         MetricCursor first = etl.node
                 .latestView()

@@ -97,7 +97,9 @@ class UndoOfExportsTest {
                 etl.node.latestView().family(KEY, "rows_total").orElseThrow().family();
         assertThat(rows.metricCount()).isEqualTo(20_000);
         for (MetricCursor series = rows.cursor(); series.nextMetric(); ) {
-            assertThat(CumulativeToDelta.decodeValue(series.value()).getCounter().getValue())
+            assertThat(CumulativeToDelta.decodeValue(series.value())
+                            .getCounter()
+                            .getValue())
                     .isEqualTo(2);
         }
     }

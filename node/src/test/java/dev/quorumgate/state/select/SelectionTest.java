@@ -33,7 +33,9 @@ class SelectionTest {
 
         assertThat(selection.isSelected(key("abc"))).isTrue();
         assertThat(selection.isSelected(key("bcd"))).isFalse();
-        assertThat(selection.isSelected(key("abc", "x", "any"))).as("remembered").isTrue();
+        assertThat(selection.isSelected(key("abc", "x", "any")))
+                .as("remembered")
+                .isTrue();
         assertThatThrownBy(() -> selection.isSelected(key("cde")))
                 .isInstanceOf(SelectorTooExpensiveException.class)
                 .hasMessageStartingWith("the patterns take too long to match: " + 3 * matchCost
@@ -44,7 +46,8 @@ class SelectionTest {
     void evaluatesEqualityMatchersBeforeRegexes() throws SelectorTooExpensiveException {
         GroupSelector selector = Selectors.of(List.of(SLOW, Selectors.matcher("zone", EQUAL, "eu")));
 
-        assertThat(new Selection(selector, 0).isSelected(key("aaa", "zone", "us"))).isFalse();
+        assertThat(new Selection(selector, 0).isSelected(key("aaa", "zone", "us")))
+                .isFalse();
         assertThat(selector.toString()).startsWith("{job=~");
     }
 

@@ -44,8 +44,9 @@ public final class Selectors {
                 .toList();
         long steps = 0;
         for (int i = 0; i < patterns.size(); i++) {
-            GroupSelector earlierMatchers =
-                    of(Stream.concat(equalityMatchers.stream(), patterns.stream().limit(i)).toList());
+            GroupSelector earlierMatchers = of(
+                    Stream.concat(equalityMatchers.stream(), patterns.stream().limit(i))
+                            .toList());
             Set<String> seen = new HashSet<>();
             for (GroupingKey key : keys) {
                 String value = patterns.get(i).findLabelValue(key);

@@ -54,7 +54,8 @@ class GroupFamiliesTest {
             assertContainsExactly(families, expected);
             families.visitDifferences(
                     before,
-                    (name, old, current) -> assertThat(current == null ? updated.remove(name) : updated.put(name, current))
+                    (name, old, current) -> assertThat(
+                                    current == null ? updated.remove(name) : updated.put(name, current))
                             .isEqualTo(old));
             assertThat(updated).isEqualTo(expected);
             for (String name : written.keySet()) {

@@ -41,7 +41,8 @@ class LabelNameSetsTest {
         GroupingKey excludedKey = randomKey(random, 5);
         GroupingKey series = randomKey(random, 1 + random.nextInt(30));
 
-        List<LabelNameSets.Subset> found = sets.findSubsets(series.labelNames(), excludedKey.labelNames(), WorkBudget.unlimited());
+        List<LabelNameSets.Subset> found =
+                sets.findSubsets(series.labelNames(), excludedKey.labelNames(), WorkBudget.unlimited());
 
         // All values are equal, so a key represents its set of names.
         assertThat(found.stream().map(each -> each.toGroupingKey(series.labels())))

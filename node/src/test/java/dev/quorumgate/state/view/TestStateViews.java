@@ -25,10 +25,10 @@ public final class TestStateViews {
                 lines.add("  " + holders.type() + " since " + holders.since());
                 holders.byKey().forEachEntry((key, duplicates) -> {
                     GroupFamily groupFamily = view.family(key, name).orElseThrow();
-                    lines.add(
-                            "    " + key + " " + groupFamily.createdSequence() + " " + groupFamily.pushedAtNanos() + " rivals=" + duplicates
-                                    + " " + groupFamily.family().metadata() + " "
-                                    + Arrays.toString(groupFamily.family().metrics()));
+                    lines.add("    " + key + " " + groupFamily.createdSequence() + " " + groupFamily.pushedAtNanos()
+                            + " rivals=" + duplicates
+                            + " " + groupFamily.family().metadata() + " "
+                            + Arrays.toString(groupFamily.family().metrics()));
                 });
             }
         });
@@ -44,7 +44,10 @@ public final class TestStateViews {
         senders.tombstones()
                 .pages()
                 .forEachEntry((number, page) -> lines.add("marks " + number + " " + Arrays.toString(page)));
-        view.history().runCounters().byJob().forEachEntry((job, runCounters) -> lines.add("ledger " + job + " " + runCounters));
+        view.history()
+                .runCounters()
+                .byJob()
+                .forEachEntry((job, runCounters) -> lines.add("ledger " + job + " " + runCounters));
         view.history().tombstones().byKey().forEachEntry((key, group) -> lines.add("gone " + group));
         lines.add(view.rules().toString());
         lines.add(view.backlog().toString());
@@ -71,8 +74,13 @@ public final class TestStateViews {
                         parts.add(List.of(key, view.labelNameSets().hasMixedLabelNames(key.job()))));
         view.byName().forEachEntry((name, indexEntry) -> {
             parts.add(List.of(
-                    name, indexEntry.type(), indexEntry.nameCollisionCount(), indexEntry.hasDuplicateSeries(), indexEntry.withheldCount()));
-            indexEntry.groupsByType()
+                    name,
+                    indexEntry.type(),
+                    indexEntry.nameCollisionCount(),
+                    indexEntry.hasDuplicateSeries(),
+                    indexEntry.withheldCount()));
+            indexEntry
+                    .groupsByType()
                     .forEach(holders ->
                             holders.byKey().forEachEntry((key, duplicates) -> parts.add(List.of(key, duplicates))));
         });

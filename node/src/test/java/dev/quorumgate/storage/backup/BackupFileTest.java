@@ -133,7 +133,9 @@ class BackupFileTest {
                 Arguments.of(writeFrames(header, header), "has a type that is not valid at this position"),
                 Arguments.of(writeFrames(header, Frame.getDefaultInstance()), "has a wrong length of 0 bytes"),
                 Arguments.of(writeFrames(header, end), "has a SHA-256 that does not match the data before it"),
-                Arguments.of(concat(writeBackup(record("a", 1)), new byte[1]), "there are more bytes after its end, at byte "),
+                Arguments.of(
+                        concat(writeBackup(record("a", 1)), new byte[1]),
+                        "there are more bytes after its end, at byte "),
                 Arguments.of(
                         writeFrames(Frame.newBuilder()
                                 .setHeader(
@@ -189,7 +191,8 @@ class BackupFileTest {
     }
 
     private static int frameLength(byte[] file, int offset) {
-        return BackupFormat.FRAME_HEADER_BYTES + ByteBuffer.wrap(file, offset, 4).getInt();
+        return BackupFormat.FRAME_HEADER_BYTES
+                + ByteBuffer.wrap(file, offset, 4).getInt();
     }
 
     private static List<String> read(byte[] file) throws IOException {

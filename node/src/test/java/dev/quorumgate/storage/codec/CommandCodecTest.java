@@ -80,7 +80,8 @@ class CommandCodecTest {
     void conditionalRulesUpdateRequiresFormat8() throws IOException {
         SetRules change = new SetRules(Rules.NONE, OptionalLong.of(0));
 
-        Batch decoded = CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(change)))));
+        Batch decoded =
+                CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(change)))));
 
         assertThat(decoded.commands()).containsExactly(change);
         assertThat(decoded.format()).isEqualTo(8);
@@ -91,7 +92,8 @@ class CommandCodecTest {
     void ruleWithRunLabelsRequiresFormat9(String names) throws IOException {
         SetRules change = TestRules.set("rules: [{match: '{}', run_labels: " + names + "}]");
 
-        Batch decoded = CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(change)))));
+        Batch decoded =
+                CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(change)))));
 
         assertThat(decoded.commands()).containsExactly(change);
         assertThat(decoded.format()).isEqualTo(9);
@@ -107,7 +109,8 @@ class CommandCodecTest {
         Ping ping = new Ping(
                 TestPushes.key("a"), Signal.EXIT, 0, 0, "", "db-1", settings, "", true, StoreLimits.UNLIMITED, "test");
 
-        Batch decoded = CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(ping)))));
+        Batch decoded =
+                CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(ping)))));
 
         assertThat(decoded.commands()).containsExactly(ping);
         assertThat(decoded.format()).isEqualTo(7);
@@ -126,7 +129,8 @@ class CommandCodecTest {
     void readsFormat1EntriesWithTheirOriginalMeaning() throws IOException {
         byte[] entry = HexFormat.of().parseHex(ENTRY_OF_FORMAT_1);
 
-        StateTransition transition = CommandExecutor.apply(StateView.EMPTY, CommandCodec.decode(5, ByteBuffer.wrap(entry)));
+        StateTransition transition =
+                CommandExecutor.apply(StateView.EMPTY, CommandCodec.decode(5, ByteBuffer.wrap(entry)));
 
         // The state hash that the old version computed for this entry.
         assertThat(transition.next().position())
@@ -311,7 +315,8 @@ class CommandCodecTest {
                 .toByteArray();
 
         assertThatThrownBy(() -> CommandCodec.validateEntry(newer)).hasMessageContaining("has format 99");
-        assertThatThrownBy(() -> CommandCodec.validateEntry(new byte[] {1, 2, 3})).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> CommandCodec.validateEntry(new byte[] {1, 2, 3}))
+                .isInstanceOf(IOException.class);
         assertThatThrownBy(() -> CommandCodec.validateEntry(corrupt)).hasMessageContaining("a metric of -1 bytes");
     }
 

@@ -78,7 +78,8 @@ class DataDirectoryTest {
                 IDENTITY.withRaftMetadata(),
                 joining.withClusterId("cluster").withRaftMetadata().asActiveMember(),
                 IDENTITY.withAddressChange(NodeId.of("n1~0123abcd"), "h1:1 h1:2"),
-                IDENTITY.withAddressChange(NodeId.of("n1~0123abcd"), "h1:1 h1:2").asActiveMember(),
+                IDENTITY.withAddressChange(NodeId.of("n1~0123abcd"), "h1:1 h1:2")
+                        .asActiveMember(),
                 IDENTITY.asRemovedMember("at log index 7 = by n2"),
                 DataDirectory.Identity.forRestore("n1", "cluster", "incarnation", "n1=a:1:2"));
     }
@@ -108,8 +109,8 @@ class DataDirectoryTest {
 
     @Test
     void retainsOriginalNodeIdAcrossTwoAddressChanges() {
-        DataDirectory.Identity moved =
-                IDENTITY.withAddressChange(NodeId.of("n1~0123abcd"), "h1:1 h1:2").withAddressChange(NodeId.of("n1~4567abcd"), "h1:3 h1:4");
+        DataDirectory.Identity moved = IDENTITY.withAddressChange(NodeId.of("n1~0123abcd"), "h1:1 h1:2")
+                .withAddressChange(NodeId.of("n1~4567abcd"), "h1:3 h1:4");
 
         assertThat(moved.previousId()).contains(NodeId.of("n1"));
     }
@@ -227,7 +228,8 @@ class DataDirectoryTest {
 
     @ParameterizedTest
     @CsvSource({"rwxr-xr-x, live, rwx------", "rwxr-x---, live, rwxr-x---", "rwxr-xr-x, photos, rwxr-xr-x"})
-    void restrictsWorldReadableDirectoryUnlessItHasUnrelatedFiles(String before, String entry, String after) throws IOException {
+    void restrictsWorldReadableDirectoryUnlessItHasUnrelatedFiles(String before, String entry, String after)
+            throws IOException {
         Files.createDirectory(temp.resolve(entry));
         Files.setPosixFilePermissions(temp, PosixFilePermissions.fromString(before));
 

@@ -12,7 +12,8 @@ class ServeCommandLineTest {
 
     @Test
     void editingFlagsPreservesUnrelatedFlags() {
-        assertThat(LAST_STARTUP.withoutFlags(Set.of("cluster.join"))
+        assertThat(LAST_STARTUP
+                        .withoutFlags(Set.of("cluster.join"))
                         .withFlag("storage.path", "/b")
                         .withFlag("cluster.node-id", "n1"))
                 .hasToString("quorumgate serve --web.listen-address=:9091 --storage.path=/b --cluster.node-id=n1");

@@ -61,7 +61,8 @@ public final class GobFiles {
                 .putBytes(encodeMapType(LABELS, STRING, STRING))
                 .putBytes(encodeMapType(FAMILIES, STRING, FAMILY))
                 .putBytes(encodeStructType(FAMILY, List.of("Timestamp", "GobbableMetricFamily"), OPAQUE, OPAQUE))
-                .putBytes(new GobWriter().putSigned(-OPAQUE).putUnsigned(5, 0, 0).toByteArray())
+                .putBytes(
+                        new GobWriter().putSigned(-OPAQUE).putUnsigned(5, 0, 0).toByteArray())
                 .putBytes(value.toByteArray())
                 .toByteArray();
     }
@@ -98,7 +99,11 @@ public final class GobFiles {
     private static byte[] encodeStructType(int id, List<String> names, int... types) {
         GobWriter out = new GobWriter().putSigned(-id).putUnsigned(3, 2, types.length);
         for (int i = 0; i < types.length; i++) {
-            out.putUnsigned(1).putString(names.get(i)).putUnsigned(1).putSigned(types[i]).putUnsigned(0);
+            out.putUnsigned(1)
+                    .putString(names.get(i))
+                    .putUnsigned(1)
+                    .putSigned(types[i])
+                    .putUnsigned(0);
         }
         return out.putUnsigned(0, 0).toByteArray();
     }

@@ -122,7 +122,8 @@ class GroupStoreTest {
                 ((Command.Push) TestPushes.put(key)).asImport(times),
                 ((Command.Push) TestPushes.put(TestPushes.key("b"))).asImport(times),
                 new Command.Delete(key));
-        applyAndCheckpoint(directory.resolve("live"), List.of(new Batch(0, 100, commands)), directory.resolve("checkpoint"));
+        applyAndCheckpoint(
+                directory.resolve("live"), List.of(new Batch(0, 100, commands)), directory.resolve("checkpoint"));
 
         try (GroupStore store = GroupStore.open(directory.resolve("checkpoint"), CLUSTER)) {
             ImportedKeys imports = store.load().view().history().imports();
@@ -139,7 +140,8 @@ class GroupStoreTest {
      */
     @Test
     void usesFormat1WithoutJobOrTrashRecords() throws Exception {
-        applyAndCheckpoint(directory.resolve("live"), new RandomLog(1, 0).generateBatches(20), directory.resolve("checkpoint"));
+        applyAndCheckpoint(
+                directory.resolve("live"), new RandomLog(1, 0).generateBatches(20), directory.resolve("checkpoint"));
 
         assertThat(MetaRecord.parseFrom(readOrReplaceMeta(Optional.empty())).getFormatVersion())
                 .isEqualTo(1);
@@ -147,7 +149,10 @@ class GroupStoreTest {
 
     @Test
     void usesFormat2WithJobOrTrashRecords() throws Exception {
-        applyAndCheckpoint(directory.resolve("live"), new RandomLog(1, 0).generateWithRestores(20), directory.resolve("checkpoint"));
+        applyAndCheckpoint(
+                directory.resolve("live"),
+                new RandomLog(1, 0).generateWithRestores(20),
+                directory.resolve("checkpoint"));
 
         assertThat(MetaRecord.parseFrom(readOrReplaceMeta(Optional.empty())).getFormatVersion())
                 .isEqualTo(2);
@@ -171,8 +176,8 @@ class GroupStoreTest {
         try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
             StateView view = store.load().view();
             for (int i = 0; i < 100; i++) {
-                Command push =
-                        TestPushes.put(TestPushes.key("a"), TestPushes.gaugeWithHelp("m", help + i, TestPushes.metric(i)));
+                Command push = TestPushes.put(
+                        TestPushes.key("a"), TestPushes.gaugeWithHelp("m", help + i, TestPushes.metric(i)));
                 view = CommandExecutor.apply(view, new Batch(i, 0, List.of(push)))
                         .next();
                 store.write(view);
@@ -216,7 +221,8 @@ class GroupStoreTest {
     @Test
     void writesToWorkingCopyDoNotChangeCheckpoint() throws IOException {
         List<Batch> log = new RandomLog(3, 0).generateBatches(60);
-        StateView atCheckpoint = applyAndCheckpoint(directory.resolve("live"), log.subList(0, 30), directory.resolve("checkpoint"));
+        StateView atCheckpoint =
+                applyAndCheckpoint(directory.resolve("live"), log.subList(0, 30), directory.resolve("checkpoint"));
         WorkingCopy.create(Optional.of(directory.resolve("checkpoint")), directory.resolve("live"));
         applyAndCheckpoint(directory.resolve("live"), log.subList(30, 60), directory.resolve("later"));
 
@@ -245,7 +251,8 @@ class GroupStoreTest {
 
     @Test
     void rejectsStoreOfAnotherCluster() throws IOException {
-        applyAndCheckpoint(directory.resolve("live"), new RandomLog(1, 0).generateBatches(5), directory.resolve("checkpoint"));
+        applyAndCheckpoint(
+                directory.resolve("live"), new RandomLog(1, 0).generateBatches(5), directory.resolve("checkpoint"));
 
         try (GroupStore store = GroupStore.open(directory.resolve("checkpoint"), "c2")) {
             assertThatThrownBy(store::load)
@@ -256,7 +263,8 @@ class GroupStoreTest {
 
     @Test
     void rejectsNewerLogFormatWithoutReportingCorruption() throws Exception {
-        applyAndCheckpoint(directory.resolve("live"), new RandomLog(1, 0).generateBatches(5), directory.resolve("checkpoint"));
+        applyAndCheckpoint(
+                directory.resolve("live"), new RandomLog(1, 0).generateBatches(5), directory.resolve("checkpoint"));
         readOrReplaceMeta(Optional.of(MetaRecord.parseFrom(readOrReplaceMeta(Optional.empty())).toBuilder()
                 .setLogFormat(99)
                 .clearChecksum()
@@ -272,7 +280,8 @@ class GroupStoreTest {
 
     @Test
     void rejectsNewerStoreFormatWithoutReportingCorruption() throws Exception {
-        applyAndCheckpoint(directory.resolve("live"), new RandomLog(1, 0).generateBatches(5), directory.resolve("checkpoint"));
+        applyAndCheckpoint(
+                directory.resolve("live"), new RandomLog(1, 0).generateBatches(5), directory.resolve("checkpoint"));
         MetaRecord newer = MetaRecord.parseFrom(readOrReplaceMeta(Optional.empty())).toBuilder()
                 .setFormatVersion(99)
                 .clearChecksum()
@@ -290,7 +299,8 @@ class GroupStoreTest {
 
     @Test
     void detectsCorruptSstFile() throws IOException {
-        applyAndCheckpoint(directory.resolve("live"), new RandomLog(5, 0).generateBatches(40), directory.resolve("checkpoint"));
+        applyAndCheckpoint(
+                directory.resolve("live"), new RandomLog(5, 0).generateBatches(40), directory.resolve("checkpoint"));
         Path table;
         try (Stream<Path> files = Files.list(directory.resolve("checkpoint"))) {
             table = files.filter(file -> file.toString().endsWith(".sst"))
@@ -315,7 +325,8 @@ class GroupStoreTest {
      */
     @Test
     void detectsCorruptionInEveryMetadataByte() throws Exception {
-        applyAndCheckpoint(directory.resolve("live"), new RandomLog(5, 0).generateBatches(40), directory.resolve("checkpoint"));
+        applyAndCheckpoint(
+                directory.resolve("live"), new RandomLog(5, 0).generateBatches(40), directory.resolve("checkpoint"));
         byte[] valid = readOrReplaceMeta(Optional.empty());
 
         for (int offset = 0; offset < valid.length; offset++) {

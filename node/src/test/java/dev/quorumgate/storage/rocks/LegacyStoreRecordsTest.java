@@ -76,7 +76,8 @@ class LegacyStoreRecordsTest {
         try (Options options = RocksSettings.createOptions();
                 RocksDB database = RocksDB.open(options, directory.toString())) {
             for (int i = 0; i < RECORDS.size(); i += 2) {
-                database.put(parseHex(RECORDS.get(i)), parseHex(RECORDS.get(i + 1).replace("28033080", "28003080")));
+                database.put(
+                        parseHex(RECORDS.get(i)), parseHex(RECORDS.get(i + 1).replace("28033080", "28003080")));
             }
         }
 

@@ -2,9 +2,9 @@ package dev.quorumgate.clustertests.harness.kubernetes;
 
 import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.stringField;
 import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.stringListField;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.name;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectAt;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectList;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.name;
 
 import com.google.gson.JsonObject;
 import dev.quorumgate.clustertests.harness.Shell;
@@ -53,8 +53,8 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
     /** Writes the settings file. Rereads the ConfigMaps, as Kubernetes does at each container startup. */
     void write() throws IOException, InterruptedException {
         JsonObject security = objectAt(pod, "spec", "securityContext");
-        Map<String, List<String>> settings =
-                new TreeMap<>(Map.of("environment", buildEnvironment(), "mounts", prepareMounts(), "command", buildCommand()));
+        Map<String, List<String>> settings = new TreeMap<>(
+                Map.of("environment", buildEnvironment(), "mounts", prepareMounts(), "command", buildCommand()));
         Map.of(
                         "name",
                         name(pod),
@@ -119,8 +119,9 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
         List<String> mounts = new ArrayList<>();
         for (JsonObject volume : objectList(objectAt(pod, "spec"), "volumes")) {
             Path source = volume.has("persistentVolumeClaim")
-                    ? Kubelet.volumeDirectory(
-                            fetchResource("persistentvolumeclaims", stringField(objectAt(volume, "persistentVolumeClaim"), "claimName")))
+                    ? Kubelet.volumeDirectory(fetchResource(
+                            "persistentvolumeclaims",
+                            stringField(objectAt(volume, "persistentVolumeClaim"), "claimName")))
                     : populateVolume(volume);
             Shell.runChecked(List.of(
                     "install",

@@ -1,9 +1,9 @@
 package dev.quorumgate.clustertests.harness.kubernetes;
 
 import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.stringField;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.name;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectAt;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectList;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.name;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -37,7 +37,8 @@ public final class Kubelet {
     }
 
     static Path volumeDirectory(JsonObject claim) {
-        return Path.of("volumes", stringField(objectAt(claim, "metadata"), "uid")).toAbsolutePath();
+        return Path.of("volumes", stringField(objectAt(claim, "metadata"), "uid"))
+                .toAbsolutePath();
     }
 
     private static void provisionVolumes() throws IOException, InterruptedException {

@@ -61,7 +61,13 @@ public final class Kubernetes {
                 "JAVA_HOME=" + System.getProperty("java.home"));
         List<String> command = new ArrayList<>(environment);
         command.addAll(List.of(
-                "unshare", "--net", "--mount-proc", "--pid", "--kill-child", "cluster", Integer.toString(machineCount)));
+                "unshare",
+                "--net",
+                "--mount-proc",
+                "--pid",
+                "--kill-child",
+                "cluster",
+                Integer.toString(machineCount)));
         command.addAll(JavaCommand.of(run.tempDirectory("kubelet"), List.of(), System.getProperty("java.class.path")));
         command.add(Kubelet.class.getName());
         NodeProcess process = run.newProcess("kubernetes", command);
@@ -75,7 +81,8 @@ public final class Kubernetes {
                 .findFirst()
                 .orElseThrow()
                 .pid();
-        List<String> commandPrefix = new ArrayList<>(List.of("nsenter", "--target=" + initPid, "--net", "--mount", "--pid"));
+        List<String> commandPrefix =
+                new ArrayList<>(List.of("nsenter", "--target=" + initPid, "--net", "--mount", "--pid"));
         commandPrefix.addAll(environment);
         return new Kubernetes(run, directory, machineCount, commandPrefix);
     }

@@ -2,9 +2,9 @@ package dev.quorumgate.clustertests.harness.kubernetes;
 
 import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.stringField;
 import static dev.quorumgate.clustertests.harness.kubernetes.ApiServer.stringListField;
+import static dev.quorumgate.clustertests.harness.shipped.Manifest.name;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectAt;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectList;
-import static dev.quorumgate.clustertests.harness.shipped.Manifest.name;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -104,7 +104,9 @@ final class Pod implements Runnable {
     private void stop(Process process) {
         long grace = objectAt(pod, "spec").get("terminationGracePeriodSeconds").getAsLong();
         try {
-            startRuntimeCommand("exec", stringListField(objectAt(settings.container(), "lifecycle", "preStop", "exec"), "command"))
+            startRuntimeCommand(
+                            "exec",
+                            stringListField(objectAt(settings.container(), "lifecycle", "preStop", "exec"), "command"))
                     .waitFor(grace, TimeUnit.SECONDS);
             for (String signal : List.of(settings.isHaProxy() ? "USR1" : "TERM", "KILL")) {
                 if (process.isAlive()) {
@@ -133,7 +135,8 @@ final class Pod implements Runnable {
                 return true;
             }
             socket.getOutputStream()
-                    .write(("GET " + stringField(check, "path") + " HTTP/1.0\r\n\r\n").getBytes(StandardCharsets.US_ASCII));
+                    .write(("GET " + stringField(check, "path") + " HTTP/1.0\r\n\r\n")
+                            .getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII)
                     .startsWith("HTTP/1.1 2");
         } catch (IOException e) {
@@ -163,8 +166,8 @@ final class Pod implements Runnable {
     }
 
     private Process startRuntimeCommand(String subcommand, List<String> arguments) throws IOException {
-        List<String> command =
-                new ArrayList<>(List.of("container", subcommand, settings.directory().toString()));
+        List<String> command = new ArrayList<>(
+                List.of("container", subcommand, settings.directory().toString()));
         command.addAll(arguments);
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -3,9 +3,9 @@ package dev.quorumgate.clustertests.harness.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

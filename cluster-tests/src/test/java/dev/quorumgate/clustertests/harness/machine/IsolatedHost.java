@@ -24,7 +24,8 @@ public final class IsolatedHost {
 
     /** Creates a namespace that is deleted after the test, or skips the test if namespaces are unavailable. */
     public static IsolatedHost create(TestRun run) throws IOException, InterruptedException {
-        IsolatedHost host = new IsolatedHost("qg" + ProcessHandle.current().pid() + "-lonely" + count.incrementAndGet());
+        IsolatedHost host =
+                new IsolatedHost("qg" + ProcessHandle.current().pid() + "-lonely" + count.incrementAndGet());
         assumeTrue(Shell.isOnPath("ip"), "skipped: the program 'ip' (Debian: iproute2) is missing");
         Shell.Result created = Shell.run(List.of("ip", "netns", "add", host.namespace));
         assumeTrue(
@@ -47,7 +48,8 @@ public final class IsolatedHost {
     }
 
     /** Runs a bash command in the namespace. */
-    public Shell.Result runShell(String line, Map<String, String> environment) throws IOException, InterruptedException {
+    public Shell.Result runShell(String line, Map<String, String> environment)
+            throws IOException, InterruptedException {
         return Shell.run(
                 List.of("ip", "netns", "exec", namespace, "bash", "-c", "set -o pipefail\n" + line), environment, "");
     }

@@ -2,8 +2,8 @@ package dev.quorumgate.clustertests.harness.machine;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Await;
+import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

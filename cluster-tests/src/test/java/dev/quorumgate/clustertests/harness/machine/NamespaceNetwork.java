@@ -123,8 +123,8 @@ public final class NamespaceNetwork implements Network {
     public NodeAddress changeAddress(String node) throws IOException, InterruptedException {
         NodeAddress old = address(node);
         int number = Integer.parseInt(old.host().substring(subnet.length()));
-        NodeAddress moved =
-                new NodeAddress(subnet + (number + NEW_ADDRESS_OFFSET), old.httpPort(), old.raftPort(), old.adminPort());
+        NodeAddress moved = new NodeAddress(
+                subnet + (number + NEW_ADDRESS_OFFSET), old.httpPort(), old.raftPort(), old.adminPort());
         runIp("-n", namespace(node), "addr", "del", old.host() + "/24", "dev", LINK);
         runIp("-n", namespace(node), "addr", "add", moved.host() + "/24", "dev", LINK);
         addresses.put(node, moved);

@@ -2,9 +2,9 @@ package dev.quorumgate.clustertests.harness.machine;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -57,8 +57,16 @@ public final class SlowLinks implements Network, Closeable {
     @Override
     public NodeAddress addNode(String node) throws IOException {
         NodeAddress listenAddress = NodeAddress.onLoopback();
-        flags.put(node, List.of("--cluster.listen-address=" + listenAddress.raft(), "--admin.listen-address=" + listenAddress.admin()));
-        return new NodeAddress(listenAddress.host(), listenAddress.httpPort(), startRelay(listenAddress.raftPort()), startRelay(listenAddress.adminPort()));
+        flags.put(
+                node,
+                List.of(
+                        "--cluster.listen-address=" + listenAddress.raft(),
+                        "--admin.listen-address=" + listenAddress.admin()));
+        return new NodeAddress(
+                listenAddress.host(),
+                listenAddress.httpPort(),
+                startRelay(listenAddress.raftPort()),
+                startRelay(listenAddress.adminPort()));
     }
 
     @Override

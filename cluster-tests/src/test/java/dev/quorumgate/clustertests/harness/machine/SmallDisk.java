@@ -63,7 +63,8 @@ public final class SmallDisk {
         for (ClusterNode node : nodes) {
             String subdirectory =
                     Files.createDirectory(disk.directory.resolve(node.name())).toString();
-            Shell.runChecked(List.of("mount", "--bind", subdirectory, node.storage().toString()));
+            Shell.runChecked(
+                    List.of("mount", "--bind", subdirectory, node.storage().toString()));
             run.addCleanup(() -> {
                 node.process().killIfRunning();
                 Shell.runChecked(List.of("umount", node.storage().toString()));

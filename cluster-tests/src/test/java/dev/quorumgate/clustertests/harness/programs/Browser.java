@@ -2,8 +2,8 @@ package dev.quorumgate.clustertests.harness.programs;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.Await;
+import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

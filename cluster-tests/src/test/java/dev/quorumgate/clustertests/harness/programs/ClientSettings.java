@@ -35,8 +35,8 @@ public record ClientSettings(String url, Map<String, String> environment) {
                         "SSL_CERT_FILE", ca.toString(), // Python, Go
                         "NODE_EXTRA_CA_CERTS", ca.toString(),
                         "JDK_JAVA_OPTIONS",
-                                "-Djavax.net.ssl.trustStore=" + ensureTrustStore(ca) + " -Djavax.net.ssl.trustStorePassword="
-                                        + STORE_PASSWORD));
+                                "-Djavax.net.ssl.trustStore=" + ensureTrustStore(ca)
+                                        + " -Djavax.net.ssl.trustStorePassword=" + STORE_PASSWORD));
     }
 
     private static Path ensureTrustStore(Path ca) throws IOException, InterruptedException {

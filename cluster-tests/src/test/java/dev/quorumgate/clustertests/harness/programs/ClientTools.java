@@ -52,7 +52,8 @@ public final class ClientTools {
     }
 
     /** Runs the Node.js push client, which uses {@code prom-client} and {@code axios}. */
-    public static Shell.Result runNodeJsClient(ClientSettings access, String action) throws IOException, InterruptedException {
+    public static Shell.Result runNodeJsClient(ClientSettings access, String action)
+            throws IOException, InterruptedException {
         String libraries = fetch("node");
         return Shell.run(
                 List.of("node", CLIENTS.resolve("node/push.js").toString(), access.url(), action),
@@ -61,7 +62,8 @@ public final class ClientTools {
     }
 
     /** Runs the Go push client, which uses {@code client_golang}. The first call compiles the client. */
-    public static Shell.Result runGoClient(ClientSettings access, String... arguments) throws IOException, InterruptedException {
+    public static Shell.Result runGoClient(ClientSettings access, String... arguments)
+            throws IOException, InterruptedException {
         return runGoSource(
                 CLIENTS.resolve("go/push.go"),
                 access.environment(),
@@ -120,13 +122,20 @@ public final class ClientTools {
     }
 
     /** Runs a Java program with the libraries that Maven has put into {@code target/clients/}. */
-    public static Shell.Result runJavaClient(String libraries, String program, ClientSettings access, String... arguments)
+    public static Shell.Result runJavaClient(
+            String libraries, String program, ClientSettings access, String... arguments)
             throws IOException, InterruptedException {
         Path directory = Build.target().resolve("clients").resolve(libraries);
         String classPath = directory + ":" + directory + "/*";
         compile(program, classPath, directory);
         List<String> command = Stream.concat(
-                        Stream.of(jdkToolPath("java"), "-XX:TieredStopAtLevel=1", "-cp", classPath, program, access.url()),
+                        Stream.of(
+                                jdkToolPath("java"),
+                                "-XX:TieredStopAtLevel=1",
+                                "-cp",
+                                classPath,
+                                program,
+                                access.url()),
                         Arrays.stream(arguments))
                 .toList();
         return Shell.run(command, access.environment(), "");
@@ -145,14 +154,16 @@ public final class ClientTools {
      * Returns the command for an OpenTelemetry SDK program, which is identified by its Java class name in every
      * language.
      */
-    public static List<String> otlpExporterCommand(String language, String program) throws IOException, InterruptedException {
+    public static List<String> otlpExporterCommand(String language, String program)
+            throws IOException, InterruptedException {
         String script = language + "/" + program.toLowerCase(Locale.ROOT);
         String sdk = fetch("otel-" + language);
         if (language.equals("java")) {
             Path directory = Files.createDirectories(Build.target().resolve("clients/otel"));
             String classPath = directory + ":" + sdk + "/*";
             compile(program, classPath, directory);
-            return List.of(jdkToolPath("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath, program);
+            return List.of(
+                    jdkToolPath("java"), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", classPath, program);
         }
         return language.equals("node")
                 ? List.of(
@@ -169,7 +180,8 @@ public final class ClientTools {
         Path directory = Files.createDirectories(Build.target().resolve("clients/micrometer"));
         String classPath = directory + ":" + jars + "/*";
         compile("Micrometer", classPath, directory);
-        List<String> command = new ArrayList<>(List.of(jdkToolPath("java"), "-XX:TieredStopAtLevel=1", "-cp", classPath));
+        List<String> command =
+                new ArrayList<>(List.of(jdkToolPath("java"), "-XX:TieredStopAtLevel=1", "-cp", classPath));
         if (kind.equals("agent")) {
             command.addAll(List.of(
                     "-javaagent:" + jars + "/opentelemetry-javaagent.jar",
@@ -192,8 +204,12 @@ public final class ClientTools {
                 .toList();
     }
 
-    /** Returns the command for a program that forks workers, with the library {@code otel-python} or {@code otel-python-new}. */
-    public static List<String> pythonWorkersCommand(String library, String program) throws IOException, InterruptedException {
+    /**
+     * Returns the command for a program that forks workers, with the library {@code otel-python} or
+     * {@code otel-python-new}.
+     */
+    public static List<String> pythonWorkersCommand(String library, String program)
+            throws IOException, InterruptedException {
         return List.of(
                 "env",
                 "PYTHONPATH=" + fetch(library),
@@ -245,7 +261,8 @@ public final class ClientTools {
         return fetchProgram(name, Map.of("QUORUMGATE_PEERS_SUITES", suite));
     }
 
-    private static Path fetchProgram(String name, Map<String, String> environment) throws IOException, InterruptedException {
+    private static Path fetchProgram(String name, Map<String, String> environment)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of("env"));
         environment.forEach((variable, value) -> command.add(variable + "=" + value));
         command.addAll(List.of(Build.root().resolve("scripts/peers").toString(), name));

@@ -4,12 +4,12 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Exposition;
 import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -89,8 +89,8 @@ public final class Prometheus {
         return start(run, name, List.of(), configuration, "127.0.0.1:" + FreePorts.allocate(), flags);
     }
 
-    private static Path writeConfiguration(TestRun run, String name, String target, String collect, List<String> settings)
-            throws IOException {
+    private static Path writeConfiguration(
+            TestRun run, String name, String target, String collect, List<String> settings) throws IOException {
         return Files.writeString(run.directory(name).resolve("prometheus.yml"), """
                 global:
                   scrape_interval: 2s
@@ -103,7 +103,7 @@ public final class Prometheus {
                       - targets: ['%s']
                 %s
                 """.formatted(
-                        collect.isEmpty() ? "" : "'collect[]': [" + collect + "]", target, String.join("\n", settings)));
+                collect.isEmpty() ? "" : "'collect[]': [" + collect + "]", target, String.join("\n", settings)));
     }
 
     /**
@@ -240,7 +240,11 @@ public final class Prometheus {
         // OpenMetrics names a counter without its suffix.
         String name = metadata.has(metric) ? metric : metric.replaceFirst("_total$", "");
         return metadata.has(name)
-                ? metadata.getAsJsonArray(name).get(0).getAsJsonObject().get("type").getAsString()
+                ? metadata.getAsJsonArray(name)
+                        .get(0)
+                        .getAsJsonObject()
+                        .get("type")
+                        .getAsString()
                 : "";
     }
 

@@ -1,10 +1,10 @@
 package dev.quorumgate.clustertests.harness.programs;
 
 import com.google.gson.JsonParser;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,8 @@ public final class Pushgateway {
      * any.
      */
     public static Gateway start(TestRun run, String... flags) throws Exception {
-        Gateway gateway = new Gateway(URI.create("http://" + launch(run, "pushgateway", flags) + findRoutePrefix(flags)));
+        Gateway gateway =
+                new Gateway(URI.create("http://" + launch(run, "pushgateway", flags) + findRoutePrefix(flags)));
         Await.until("the Pushgateway is ready", gateway::isReady);
         String version = JsonParser.parseString(gateway.get("/api/v1/status").text())
                 .getAsJsonObject()
@@ -34,7 +35,9 @@ public final class Pushgateway {
     public static String launch(TestRun run, String name, String... flags) throws Exception {
         String address = "127.0.0.1:" + FreePorts.allocate();
         List<String> command = new ArrayList<>(List.of(
-                ClientTools.fetchProgram("pushgateway").toString(), "--persistence.file=", "--web.listen-address=" + address));
+                ClientTools.fetchProgram("pushgateway").toString(),
+                "--persistence.file=",
+                "--web.listen-address=" + address));
         command.addAll(List.of(flags));
         run.newProcess(name, command).start();
         return address;

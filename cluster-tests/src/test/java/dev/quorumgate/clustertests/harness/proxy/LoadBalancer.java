@@ -35,7 +35,8 @@ public final class LoadBalancer {
     }
 
     /** Starts a load balancer that checks readiness ten times per second, and uses the ready nodes round-robin. */
-    public static LoadBalancer startRoundRobin(TestRun run, List<ClusterNode> nodes) throws IOException, InterruptedException {
+    public static LoadBalancer startRoundRobin(TestRun run, List<ClusterNode> nodes)
+            throws IOException, InterruptedException {
         Backends.RoundRobin backends = new Backends.RoundRobin(nodes);
         backends.pollReadiness();
         LoadBalancer balancer = start(run, backends);

@@ -51,7 +51,8 @@ public final class PrefixStrippingProxy {
     private void forward(HttpExchange exchange) throws IOException {
         try (exchange) {
             String requestUri = exchange.getRequestURI().toString();
-            HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(target + requestUri.substring(path.length())))
+            HttpRequest.Builder request = HttpRequest.newBuilder(
+                            URI.create(target + requestUri.substring(path.length())))
                     .method(
                             exchange.getRequestMethod(),
                             HttpRequest.BodyPublishers.ofByteArray(

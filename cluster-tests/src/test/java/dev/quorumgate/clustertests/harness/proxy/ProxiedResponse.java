@@ -16,7 +16,8 @@ import java.util.Set;
  */
 record ProxiedResponse(int status, Map<String, String> headers, String body) {
     /** Connection-specific headers, which are not forwarded. */
-    private static final Set<String> OMITTED_HEADERS = Set.of("connection", "content-length", "transfer-encoding", "date");
+    private static final Set<String> OMITTED_HEADERS =
+            Set.of("connection", "content-length", "transfer-encoding", "date");
 
     /**
      * Parses a raw HTTP response.

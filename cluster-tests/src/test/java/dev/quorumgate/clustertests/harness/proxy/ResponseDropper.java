@@ -95,7 +95,8 @@ public final class ResponseDropper implements AutoCloseable {
         byte[] bytes = new byte[8192];
         for (int length = node.read(bytes); length >= 0; length = node.read(bytes)) {
             String text = new String(bytes, 0, length, StandardCharsets.ISO_8859_1);
-            if (text.matches("(?s)HTTP/1.1 200.*Content-Type: application/(x-protobuf|json)\r\n.*") && shouldDropNext()) {
+            if (text.matches("(?s)HTTP/1.1 200.*Content-Type: application/(x-protobuf|json)\r\n.*")
+                    && shouldDropNext()) {
                 client.write(TIMEOUT_RESPONSE, 0, droppedCount() % 2 == 0 ? TIMEOUT_RESPONSE.length : 0);
                 return;
             }

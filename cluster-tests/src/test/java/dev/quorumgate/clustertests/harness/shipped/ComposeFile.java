@@ -43,9 +43,14 @@ public final class ComposeFile {
 
     private static Service parseService(String name, Map<String, Object> definition) {
         Map<String, String> environment = new LinkedHashMap<>();
-        readMap(definition, "environment").forEach((variable, value) -> environment.put(variable, String.valueOf(value)));
+        readMap(definition, "environment")
+                .forEach((variable, value) -> environment.put(variable, String.valueOf(value)));
         return new Service(
-                name, String.valueOf(definition.get("image")), readStringList(definition, "command"), environment, readStringList(definition, "volumes"));
+                name,
+                String.valueOf(definition.get("image")),
+                readStringList(definition, "command"),
+                environment,
+                readStringList(definition, "volumes"));
     }
 
     private static Map<String, Object> readMap(Map<String, Object> parent, String key) {

@@ -2,6 +2,7 @@ package dev.quorumgate.clustertests.harness.shipped;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -10,7 +11,6 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import java.io.IOException;
@@ -90,8 +90,8 @@ public final class ComposedCluster {
     /**
      * Creates the nodes without starting them. Skips the test if network namespaces are unavailable.
      *
-     * @param extraEnvironment environment variables for each node, which extend or override the Compose file; {@link #NODE} in a
-     *     value is replaced by the node name
+     * @param extraEnvironment environment variables for each node, which extend or override the Compose file;
+     *     {@link #NODE} in a value is replaced by the node name
      */
     public static ComposedCluster create(TestRun run, Program program, Map<String, String> extraEnvironment)
             throws IOException, InterruptedException {
@@ -136,7 +136,8 @@ public final class ComposedCluster {
         List<String> command = new ArrayList<>(network.commandPrefix(service.name()));
         command.add("env");
         environment.forEach((variable, value) -> command.add(variable + "=" + value));
-        extraEnvironment.forEach((variable, value) -> command.add(variable + "=" + value.replace(NODE, nodeNameOf(service))));
+        extraEnvironment.forEach(
+                (variable, value) -> command.add(variable + "=" + value.replace(NODE, nodeNameOf(service))));
         // The Docker image sets this variable.
         command.add("QUORUMGATE_STORAGE_PATH=" + storage);
         command.addAll(program.command(run.tempDirectory(processName)));
@@ -149,7 +150,9 @@ public final class ComposedCluster {
     /** Replaces a stopped node with a node that runs another version on the same data. Does not start the new node. */
     public ClusterNode createUpgradedNode(ClusterNode old, Program version) {
         ComposeFile.Service service = serviceOf(old);
-        return swapNode(old, createNode(service, nextProcessName(old), old.storage(), version, service.environment(), List.of()));
+        return swapNode(
+                old,
+                createNode(service, nextProcessName(old), old.storage(), version, service.environment(), List.of()));
     }
 
     /**
@@ -166,7 +169,9 @@ public final class ComposedCluster {
                 "--cluster.advertise-address=" + service.name() + ":9191",
                 "--cluster.listen-address=:9191",
                 "--admin.listen-address=:9192");
-        return swapNode(old, createNode(service, processName, run.directory(processName), Program.QUORUMGATE, environment, flags));
+        return swapNode(
+                old,
+                createNode(service, processName, run.directory(processName), Program.QUORUMGATE, environment, flags));
     }
 
     /** Formats a node as an argument for {@code member replace}, such as {@code n1=quorumgate-1:9191:9192}. */

@@ -18,7 +18,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The panels of {@code docker/monitoring/dashboard.json}, for a user who has selected the job "quorumgate" and all nodes. */
+/**
+ * The panels of {@code docker/monitoring/dashboard.json}, for a user who has selected the job "quorumgate" and all
+ * nodes.
+ */
 public record Dashboard(JsonObject json) {
     private static final Path FILE = Build.root().resolve("docker/monitoring/dashboard.json");
 
@@ -60,8 +63,8 @@ public record Dashboard(JsonObject json) {
     public List<String> findEmptyPanels(Prometheus prometheus) {
         return queries().entrySet().stream()
                 .filter(panel -> panel.getValue().stream()
-                        .anyMatch(query ->
-                                prometheus.query(query).stream().noneMatch(series -> Double.isFinite(sampleValue(series)))))
+                        .anyMatch(query -> prometheus.query(query).stream()
+                                .noneMatch(series -> Double.isFinite(sampleValue(series)))))
                 .map(Map.Entry::getKey)
                 .toList();
     }
@@ -99,7 +102,9 @@ public record Dashboard(JsonObject json) {
     public Map<String, Double> queryValuesByLabel(Prometheus prometheus, String title, String label) {
         Map<String, Double> values = new TreeMap<>();
         String query = Objects.requireNonNull(queries().get(title), title).get(0);
-        prometheus.query(query).forEach(series -> values.put(series.labels().getOrDefault(label, ""), sampleValue(series)));
+        prometheus
+                .query(query)
+                .forEach(series -> values.put(series.labels().getOrDefault(label, ""), sampleValue(series)));
         return values;
     }
 

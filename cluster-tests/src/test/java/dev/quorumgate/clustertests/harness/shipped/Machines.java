@@ -2,6 +2,7 @@ package dev.quorumgate.clustertests.harness.shipped;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.Directories;
@@ -10,7 +11,6 @@ import dev.quorumgate.clustertests.harness.NodeLog;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.harness.programs.Prerequisites;
 import java.io.IOException;
@@ -25,8 +25,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Debian machines with a real systemd, on which the commands of the manual run unchanged. Each is a container with its own
- * network namespace and control group; {@code src/test/systemd/machine} describes them. A machine boots when it is first used.
+ * Debian machines with a real systemd, on which the commands of the manual run unchanged. Each is a container with its
+ * own network namespace and control group; {@code src/test/systemd/machine} describes them. A machine boots when it is
+ * first used.
  */
 public final class Machines {
     public static final String OPERATOR = "laptop";
@@ -127,7 +128,8 @@ public final class Machines {
                     () -> Shell.run(buildCommandAs("root", host, "systemctl is-system-running --wait"))
                             .succeeded());
             writeHostsFile(host);
-            Shell.runChecked(buildCommandAs("alice", host, "echo export QUORUMGATE_TIMEOUT=" + Cli.TIMEOUT + " > .exports"));
+            Shell.runChecked(
+                    buildCommandAs("alice", host, "echo export QUORUMGATE_TIMEOUT=" + Cli.TIMEOUT + " > .exports"));
             restartLogCapture(host);
         }
     }
@@ -135,7 +137,8 @@ public final class Machines {
     /** Starts a new capture of a machine's journal, so that {@link #logs} omits earlier lines. */
     public void restartLogCapture(String host) throws IOException {
         String follow = "exec journalctl -f -n 0 -o cat -u quorumgate -u keepalived";
-        journals.put(host, startProcess(host, buildCommandAs("root", host, follow)).log());
+        journals.put(
+                host, startProcess(host, buildCommandAs("root", host, follow)).log());
     }
 
     /** Powers off a machine and deletes its disk. The next use boots a fresh Debian installation. */

@@ -70,9 +70,7 @@ public record Manifest(List<JsonObject> objects) {
                 case "Secret" -> V1Secret.validateJsonElement(object);
                 case "Service" -> V1Service.validateJsonElement(object);
                 case "ServiceAccount" -> V1ServiceAccount.validateJsonElement(object);
-                case "ServiceMonitor",
-                        "PrometheusRule",
-                        "HTTPRoute" -> {} // no models for custom resources
+                case "ServiceMonitor", "PrometheusRule", "HTTPRoute" -> {} // no models for custom resources
                 case "StatefulSet" -> V1StatefulSet.validateJsonElement(object);
                 default -> throw new IllegalArgumentException("no schema for " + kind(object));
             }

@@ -47,7 +47,8 @@ public final class BackupResolver {
             }
         }
         Instant latestPlausible = Instant.now().plus(CLOCK_TOLERANCE);
-        backups.sort(Comparator.comparing((FoundBackup each) -> each.manifest.takenAt().isBefore(latestPlausible))
+        backups.sort(Comparator.comparing(
+                        (FoundBackup each) -> each.manifest.takenAt().isBefore(latestPlausible))
                 .thenComparing(each -> each.manifest.takenAt())
                 .reversed());
         return backups;
@@ -66,7 +67,8 @@ public final class BackupResolver {
         if (backups.stream().map(each -> each.manifest.clusterId()).distinct().count() > 1) {
             throw new CliException(
                     ExitCode.REFUSED,
-                    "'" + path + "' has backups of several clusters, so specify a file" + describeNewestPerCluster(backups));
+                    "'" + path + "' has backups of several clusters, so specify a file"
+                            + describeNewestPerCluster(backups));
         }
         return backups.get(0).file;
     }

@@ -68,7 +68,8 @@ public final class BackupRestoreCommand extends CliCommand {
                             target.storage(),
                             target.node(),
                             target.members().get())
-                    : BackupRestorer.forStandaloneNode(file, target.storage(), MembersOption.loopbackMember(target.node(), this::usageError));
+                    : BackupRestorer.forStandaloneNode(
+                            file, target.storage(), MembersOption.loopbackMember(target.node(), this::usageError));
             BackupRestorer restorer = isWithoutRules ? fullRestorer.withoutRules() : fullRestorer;
             restorer.requireEmptyTarget();
             if (!isDryRun) {
@@ -88,7 +89,8 @@ public final class BackupRestoreCommand extends CliCommand {
             throw new CliException(ExitCode.REFUSED, String.valueOf(e.getMessage()));
         }
         target.requiredServiceChanges()
-                .forEach(change -> printMessage("warning: before the start, change the settings of the service: " + change));
+                .forEach(change ->
+                        printMessage("warning: before the start, change the settings of the service: " + change));
         printMessage(isDryRun ? "nothing was created: this is a dry run" : "created '" + target.storage() + "'");
         return ExitCode.DONE;
     }

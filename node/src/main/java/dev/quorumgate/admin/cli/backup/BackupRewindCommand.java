@@ -48,7 +48,10 @@ public final class BackupRewindCommand extends CliCommand {
                             + "' has no future timestamps according to this machine's clock; there is nothing to rewind");
         }
         printReport(BackupReport.of(target, BackupFileCreator.write(target, rewind::writeTo, BackupFile::verify))
-                .addField("rewound_seconds", "rewound by", Cell.of(ahead.toSeconds(), Quantities.formatShortDuration(ahead))));
+                .addField(
+                        "rewound_seconds",
+                        "rewound by",
+                        Cell.of(ahead.toSeconds(), Quantities.formatShortDuration(ahead))));
         return ExitCode.DONE;
     }
 }

@@ -83,8 +83,10 @@ public final class BackupSaveCommand extends OnlineCommand {
                     "'" + file + "' already exists; choose another name, or replace it with --overwrite");
         }
         long startNanos = System.nanoTime();
-        BackupFile.Metadata facts = BackupFileCreator.write(file, out -> downloadBackup(endpoints, out), BackupFile::inspect);
-        printReport(BackupReport.of(file, facts).addField("millis", "time", Cell.ofMillis((System.nanoTime() - startNanos) / 1_000_000)));
+        BackupFile.Metadata facts =
+                BackupFileCreator.write(file, out -> downloadBackup(endpoints, out), BackupFile::inspect);
+        printReport(BackupReport.of(file, facts)
+                .addField("millis", "time", Cell.ofMillis((System.nanoTime() - startNanos) / 1_000_000)));
         return ExitCode.DONE;
     }
 

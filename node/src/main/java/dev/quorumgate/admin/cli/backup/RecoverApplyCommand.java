@@ -89,10 +89,11 @@ public final class RecoverApplyCommand extends CliCommand {
         String bestNode = plan.bestDirectory().identity().node();
         String node = nodeName.orElse(bestNode);
         if (memberList.isEmpty() && !node.equals(bestNode)) {
-            throw usageError(
-                    "the best directory belongs to '" + bestNode + "'; use --members to set the address of '" + node + "'");
+            throw usageError("the best directory belongs to '" + bestNode + "'; use --members to set the address of '"
+                    + node + "'");
         }
-        InitialMembers members = memberList.map(text -> MembersOption.parse(text, node, this::usageError))
+        InitialMembers members = memberList
+                .map(text -> MembersOption.parse(text, node, this::usageError))
                 .orElseGet(() -> new InitialMembers(List.of(findOldVoter(plan, node))));
         Recovery recovery = new Recovery(plan, BuildInfo.load().version(), Instant.now());
         recovery.requireRecoverable();
@@ -114,18 +115,24 @@ public final class RecoverApplyCommand extends CliCommand {
                                             : "add --yes"));
             return force.isDryRun() ? ExitCode.DONE : ExitCode.REFUSED;
         }
-        runningVoters.responses().forEach(response -> printMessage(response.voter().name() + " " + response.describe()));
-        boolean isSingleNode =
-                memberList.isEmpty() && plan.bestDirectory().identity().initialMembers().isEmpty();
+        runningVoters
+                .responses()
+                .forEach(response -> printMessage(response.voter().name() + " " + response.describe()));
+        boolean isSingleNode = memberList.isEmpty()
+                && plan.bestDirectory().identity().initialMembers().isEmpty();
         Recovery.Result result = recovery.apply((file, storage) -> isSingleNode
-                ? BackupRestorer.forStandaloneNode(file, storage, members.members().get(0))
+                ? BackupRestorer.forStandaloneNode(
+                        file, storage, members.members().get(0))
                 : BackupRestorer.forClusterMember(file, storage, node, members).asSoleSurvivor());
         ServeCommandLine startCommand = result.restorer()
-                .buildServeCommand(reusableFlags(plan, lastStart, members.findByName(node).orElseThrow()));
+                .buildServeCommand(
+                        reusableFlags(plan, lastStart, members.findByName(node).orElseThrow()));
         Report report = BackupReport.of(result.backupFile(), result.restorer().backupMetadata())
                 .addField("copy", Cell.of(result.archivePath().toString()))
-                .addField("storage_path", Cell.of(result.restorer().storagePath().toString()))
-                .addField("new_cluster_id", Cell.of(result.restorer().clusterId().toString()))
+                .addField(
+                        "storage_path", Cell.of(result.restorer().storagePath().toString()))
+                .addField(
+                        "new_cluster_id", Cell.of(result.restorer().clusterId().toString()))
                 .addField("start_command", Cell.of(startCommand.toString()));
         addPeerRestoreCommands(report, result.restorer());
         RecoveryReport.addSkippedCommands(report, faults);
@@ -134,7 +141,8 @@ public final class RecoverApplyCommand extends CliCommand {
             printMessage("the listed commands were skipped. The same request can stop the new cluster,"
                     + " so stop the client that sent it before you start the nodes");
         }
-        BackupReport.missingUsersWarning(result.restorer(), startCommand.flags()).ifPresent(this::printMessage);
+        BackupReport.missingUsersWarning(result.restorer(), startCommand.flags())
+                .ifPresent(this::printMessage);
         return ExitCode.DONE;
     }
 
@@ -162,8 +170,8 @@ public final class RecoverApplyCommand extends CliCommand {
         }
         Optional<String> remainingError = plan.bestDirectory().faults().remainingError();
         if (remainingError.isPresent()) {
-            throw new RefusedForSafetyException(
-                    plan.bestDirectory().faults().describeFirstFault() + ". " + RecoveryReport.describeRemainingError(remainingError.get()) + forceHint);
+            throw new RefusedForSafetyException(plan.bestDirectory().faults().describeFirstFault() + ". "
+                    + RecoveryReport.describeRemainingError(remainingError.get()) + forceHint);
         }
         if (!plan.bestDirectory().problems().isEmpty()) {
             throw new RefusedForSafetyException("the best directory is incomplete: "
@@ -196,8 +204,8 @@ public final class RecoverApplyCommand extends CliCommand {
                 .filter(voter -> voter.name().equals(node))
                 .map(Member::toString)
                 .findFirst()
-                .orElseThrow(
-                        () -> usageError("the directories do not contain the address of '" + node + "'; use --members"));
+                .orElseThrow(() ->
+                        usageError("the directories do not contain the address of '" + node + "'; use --members"));
         return MembersOption.parse(memberSpec, node, this::usageError).members().get(0);
     }
 

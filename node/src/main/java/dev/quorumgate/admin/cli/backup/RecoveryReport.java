@@ -56,8 +56,10 @@ final class RecoveryReport {
                     Cell.ofHash(summary.contents().hash()),
                     listCell(summary.problems(), "; "));
         }
-        Report.Section voters =
-                report.addSection("answers").addColumn("voter").addColumn("address").addColumn("answer");
+        Report.Section voters = report.addSection("answers")
+                .addColumn("voter")
+                .addColumn("address")
+                .addColumn("answer");
         for (RunningVoters.Response response : runningVoters.responses()) {
             voters.addRow(
                     Cell.of(response.voter().name()),

@@ -52,9 +52,12 @@ record RestoreTarget(Path storage, String node, Optional<InitialMembers> members
         }
         String node = name.or(() -> owner.map(MemberSettings::name)
                         .filter(serviceNode -> memberList.isEmpty()
-                                || tryParseMembers(memberList).flatMap(listed -> listed.findByName(serviceNode)).isPresent()))
+                                || tryParseMembers(memberList)
+                                        .flatMap(listed -> listed.findByName(serviceNode))
+                                        .isPresent()))
                 .orElse(DEFAULT_NODE);
-        return new RestoreTarget(storage, node, members.map(text -> MembersOption.parse(text, node, usageError)), service);
+        return new RestoreTarget(
+                storage, node, members.map(text -> MembersOption.parse(text, node, usageError)), service);
     }
 
     /**

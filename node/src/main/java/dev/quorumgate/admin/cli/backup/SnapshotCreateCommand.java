@@ -27,7 +27,8 @@ public final class SnapshotCreateCommand extends OnlineCommand {
     protected ExitCode run(Endpoints endpoints) {
         CreateSnapshotReply reply = endpoints
                 .stub()
-                .createSnapshot(CreateSnapshotRequest.newBuilder().setName(memberName).build());
+                .createSnapshot(
+                        CreateSnapshotRequest.newBuilder().setName(memberName).build());
         Report report = new Report();
         Report.Section snapshots = report.addSection("snapshots")
                 .addColumn("name")

@@ -75,7 +75,8 @@ public abstract class ClusterCommand extends CliCommand {
         try (Endpoints connected = connect()) {
             T result = action.run(connected);
             if (isVerbose) {
-                printMessage("answered by " + connected.selectedAddress() + " in " + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
+                printMessage("answered by " + connected.selectedAddress() + " in "
+                        + (System.nanoTime() - startNanos) / 1_000_000 + " ms");
             }
             return result;
         } finally {

@@ -61,11 +61,12 @@ public final class Endpoints implements AutoCloseable {
      * @param addresses the admin addresses, or an empty list for the local node
      * @param localPort the admin port of the local node
      * @param timeout the timeout for the whole command
-     * @param connectTimeout the timeout for one connection attempt, so that a long-running command does not wait hours for a
-     *     frozen node
+     * @param connectTimeout the timeout for one connection attempt, so that a long-running command does not wait hours
+     *     for a frozen node
      * @param tls the TLS configuration, or empty for plaintext
      */
-    Endpoints(List<String> addresses, int localPort, Duration timeout, Duration connectTimeout, Optional<MutualTls> tls) {
+    Endpoints(
+            List<String> addresses, int localPort, Duration timeout, Duration connectTimeout, Optional<MutualTls> tls) {
         this.localPort = localPort;
         this.connectTimeout = connectTimeout;
         this.tls = tls;
@@ -80,7 +81,9 @@ public final class Endpoints implements AutoCloseable {
     }
 
     private List<String> configuredOrLocalAddresses() {
-        return configured.isEmpty() ? LocalEndpoint.findAddresses(Machine.LOCAL, localPort, tls.isPresent()) : configured;
+        return configured.isEmpty()
+                ? LocalEndpoint.findAddresses(Machine.LOCAL, localPort, tls.isPresent())
+                : configured;
     }
 
     /**
@@ -110,7 +113,8 @@ public final class Endpoints implements AutoCloseable {
 
     /** Moves endpoints that are known to accept connections to the front of the list. */
     public void moveToFront(List<String> reachable) {
-        addresses = Stream.concat(reachable.stream(), addresses.stream()).distinct().toList();
+        addresses =
+                Stream.concat(reachable.stream(), addresses.stream()).distinct().toList();
     }
 
     /** Returns the address of the selected endpoint, or an empty string before the first call. */
@@ -161,21 +165,25 @@ public final class Endpoints implements AutoCloseable {
     private ManagedChannel connect() {
         long startNanos = System.nanoTime();
         // Divide the remaining time equally among the endpoints and the call itself.
-        long endNanos = startNanos + Math.min(connectTimeout.toNanos(), remainingNanos() / (addresses.size() + 1) * addresses.size());
+        long endNanos = startNanos
+                + Math.min(connectTimeout.toNanos(), remainingNanos() / (addresses.size() + 1) * addresses.size());
         Map<String, ManagedChannel> candidates = new LinkedHashMap<>();
         for (String address : addresses) {
             candidates.put(address, openChannel(address));
             boolean isLast = candidates.size() == addresses.size();
-            selectedAddress = awaitFirstConnected(candidates, isLast ? endNanos : Math.min(endNanos, System.nanoTime() + CONNECT_NANOS));
+            selectedAddress = awaitFirstConnected(
+                    candidates, isLast ? endNanos : Math.min(endNanos, System.nanoTime() + CONNECT_NANOS));
             if (!selectedAddress.isEmpty()) {
-                ManagedChannel connected = preferReadyNode(Objects.requireNonNull(candidates.remove(selectedAddress)), candidates);
+                ManagedChannel connected =
+                        preferReadyNode(Objects.requireNonNull(candidates.remove(selectedAddress)), candidates);
                 candidates.values().forEach(ManagedChannel::shutdownNow);
                 return connected;
             }
         }
         long elapsedNanos = System.nanoTime() - startNanos;
         List<CliException> failures = new ArrayList<>();
-        candidates.forEach((address, candidate) -> failures.add(diagnoseConnectFailure(candidate, address, elapsedNanos)));
+        candidates.forEach(
+                (address, candidate) -> failures.add(diagnoseConnectFailure(candidate, address, elapsedNanos)));
         candidates.values().forEach(ManagedChannel::shutdownNow);
         throw combineFailures(failures);
     }
@@ -201,7 +209,9 @@ public final class Endpoints implements AutoCloseable {
                 .filter(address -> !address.equals(selectedAddress))
                 .forEach(address -> others.computeIfAbsent(address, this::openChannel));
         long endNanos = System.nanoTime() + Math.min(READINESS_NANOS, remainingNanos() / 4);
-        for (String next = awaitFirstConnected(others, endNanos); !next.isEmpty(); next = awaitFirstConnected(others, endNanos)) {
+        for (String next = awaitFirstConnected(others, endNanos);
+                !next.isEmpty();
+                next = awaitFirstConnected(others, endNanos)) {
             ManagedChannel other = Objects.requireNonNull(others.remove(next));
             if (isNodeReady(other)) {
                 connected.shutdownNow();
@@ -268,7 +278,8 @@ public final class Endpoints implements AutoCloseable {
             ClientCalls.blockingUnaryCall(
                     candidate,
                     AdminServiceGrpc.getStatusMethod(),
-                    CallOptions.DEFAULT.withDeadlineAfter(Math.min(CONNECT_NANOS, remainingNanos()), TimeUnit.NANOSECONDS),
+                    CallOptions.DEFAULT.withDeadlineAfter(
+                            Math.min(CONNECT_NANOS, remainingNanos()), TimeUnit.NANOSECONDS),
                     StatusRequest.getDefaultInstance());
             return new CliException(ExitCode.UNREACHABLE, address + ": connecting took too long; try again");
         } catch (StatusRuntimeException e) {

@@ -55,7 +55,8 @@ public final class IdleCallTimeout implements AutoCloseable {
             action.run();
         } catch (StatusRuntimeException e) {
             if (hasTimedOut) {
-                throw new CliException(ExitCode.UNKNOWN, timeoutMessage + " for too long; retry with a longer --timeout");
+                throw new CliException(
+                        ExitCode.UNKNOWN, timeoutMessage + " for too long; retry with a longer --timeout");
             }
             throw e;
         } finally {

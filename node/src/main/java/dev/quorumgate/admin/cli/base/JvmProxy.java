@@ -38,13 +38,14 @@ public final class JvmProxy {
 
     private static Optional<String> buildBypassAdvice(List<URI> targets, Predicate<Proxy.Type> isUsed) {
         List<URI> proxied = targets.stream()
-                .filter(target ->
-                        target.getHost() != null && isUsed.test(selectProxy(target).type()))
+                .filter(target -> target.getHost() != null
+                        && isUsed.test(selectProxy(target).type()))
                 .toList();
         if (proxied.isEmpty()) {
             return Optional.empty();
         }
-        InetSocketAddress proxy = (InetSocketAddress) selectProxy(proxied.get(0)).address();
+        InetSocketAddress proxy =
+                (InetSocketAddress) selectProxy(proxied.get(0)).address();
         String hosts = proxied.stream().map(URI::getHost).distinct().collect(Collectors.joining("|"));
         // The suggested value replaces the current value, so it must include it.
         String exemptHosts = System.getProperty("http.nonProxyHosts", "");

@@ -25,7 +25,8 @@ final class LocalEndpoint {
      * certificate may contain no IP address.
      */
     static List<String> findAddresses(Machine machine, int port, boolean usesTls) {
-        Optional<String> listeningHost = findListeningHost(List.of(LOOPBACK), port).or(() -> findListeningHost(machine.addresses(), port));
+        Optional<String> listeningHost =
+                findListeningHost(List.of(LOOPBACK), port).or(() -> findListeningHost(machine.addresses(), port));
         List<String> hosts = new ArrayList<>();
         if (usesTls && listeningHost.isPresent()) {
             Stream.of(machine.hostName(), machine.reverseLookup(listeningHost.get()))

@@ -24,7 +24,8 @@ public final class ServerErrors {
 
     public static CliException toCliException(StatusRuntimeException failure) {
         Status status = failure.getStatus();
-        String description = Optional.ofNullable(status.getDescription()).orElse(status.getCode() + " without a reason");
+        String description =
+                Optional.ofNullable(status.getDescription()).orElse(status.getCode() + " without a reason");
         Optional<Refusal> refusal = findErrorDetail(failure, Refusal.class);
         return switch (status.getCode()) {
             case INVALID_ARGUMENT -> new CliException(ExitCode.USAGE, description);
@@ -93,14 +94,16 @@ public final class ServerErrors {
     private static String describeRefusal(String description, Refusal refusal) {
         StringBuilder message = new StringBuilder("refused: ").append(description);
         if (refusal.hasQuorum()) {
-            message.append("\n  now    ").append(describeQuorum(refusal.getQuorum().getBefore()));
-            message.append("\n  after  ").append(describeQuorum(refusal.getQuorum().getAfter()));
+            message.append("\n  now    ")
+                    .append(describeQuorum(refusal.getQuorum().getBefore()));
+            message.append("\n  after  ")
+                    .append(describeQuorum(refusal.getQuorum().getAfter()));
             int tolerance = refusal.getQuorum().getAfter().getTolerance();
             if (tolerance < 0) {
-message.append(": the cluster could no longer accept writes");
-} else if (tolerance == 0) {
-message.append(": the next failure stops the cluster");
-}
+                message.append(": the cluster could no longer accept writes");
+            } else if (tolerance == 0) {
+                message.append(": the next failure stops the cluster");
+            }
         }
         if (!refusal.getInstead().isEmpty()) {
             message.append("\ninstead: ").append(refusal.getInstead());
@@ -125,8 +128,7 @@ message.append(": the next failure stops the cluster");
                 try {
                     return Optional.of(detail.unpack(type));
                 } catch (InvalidProtocolBufferException e) {
-                    return Optional
-                            .empty(); // another version's encoding; the message has the same information
+                    return Optional.empty(); // another version's encoding; the message has the same information
                 }
             }
         }

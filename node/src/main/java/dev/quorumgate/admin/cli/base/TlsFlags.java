@@ -100,7 +100,8 @@ final class TlsFlags {
         return defaultDirectory.isEmpty() ? null : inDirectory.apply(PemFiles.inDirectory(Path.of(defaultDirectory)));
     }
 
-    private static Optional<MutualTls.KeyPairFiles> pairCertificateAndKey(@Nullable Path certificate, @Nullable Path key) {
+    private static Optional<MutualTls.KeyPairFiles> pairCertificateAndKey(
+            @Nullable Path certificate, @Nullable Path key) {
         if (certificate == null && key == null) {
             return Optional.empty();
         }

@@ -54,7 +54,8 @@ public final class VoterCheck {
         List<CompletableFuture<ProbeResult>> probes = plan.configuration().allVoters().stream()
                 .map(voter -> PortCheck.findConnectError(voter.adminAddress(), timeoutAtMost(CONNECT_TIMEOUT_MAX))
                         .thenApplyAsync(
-                                problem -> problem.map(reason -> ProbeResult.withoutLeader(voter, RunningVoters.Kind.SILENT, reason))
+                                problem -> problem.map(reason ->
+                                                ProbeResult.withoutLeader(voter, RunningVoters.Kind.SILENT, reason))
                                         .orElseGet(() -> probeVoter(voter, clusterId, clientTls)),
                                 VoterCheck::runOnNewThread))
                 .toList();
@@ -93,7 +94,8 @@ public final class VoterCheck {
                         "the node at " + address + " does not belong to this cluster");
             }
             return isMember(voter, status)
-                    ? new ProbeResult(new RunningVoters.Response(voter, RunningVoters.Kind.ANSWERS, ""), status.getLeader())
+                    ? new ProbeResult(
+                            new RunningVoters.Response(voter, RunningVoters.Kind.ANSWERS, ""), status.getLeader())
                     : new ProbeResult(
                             new RunningVoters.Response(
                                     voter,

@@ -31,10 +31,14 @@ public final class FishCompletion {
     private void appendCommand(CommandLine command, List<String> path) {
         Map<String, CommandLine> commands = command.getSubcommands();
         String condition = buildCondition(path, List.copyOf(commands.keySet()));
-        commands.forEach((name, subcommand) -> appendCompletion(condition, "-a " + name, firstDescriptionLine(subcommand)));
+        commands.forEach(
+                (name, subcommand) -> appendCompletion(condition, "-a " + name, firstDescriptionLine(subcommand)));
         for (OptionSpec option : command.getCommandSpec().options()) {
             if (!option.hidden()) {
-                appendCompletion(condition, formatOption(option), option.description().length == 0 ? "" : option.description()[0]);
+                appendCompletion(
+                        condition,
+                        formatOption(option),
+                        option.description().length == 0 ? "" : option.description()[0]);
             }
         }
         for (PositionalParamSpec parameter : command.getCommandSpec().positionalParameters()) {

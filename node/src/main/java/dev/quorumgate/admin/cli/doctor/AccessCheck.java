@@ -20,14 +20,16 @@ final class AccessCheck {
         List<DiagnoseReply> repliesWithAuth =
                 replies.stream().filter(DiagnoseReply::hasLogins).toList();
         Map<String, AuthenticationConfig> authByMember = new HashMap<>();
-        repliesWithAuth.forEach(reply ->
-                authByMember.put(reply.getReport().getMember().getName(), AuthenticationConfig.fromProto(reply.getLogins())));
+        repliesWithAuth.forEach(reply -> authByMember.put(
+                reply.getReport().getMember().getName(), AuthenticationConfig.fromProto(reply.getLogins())));
         repliesWithAuth.stream()
                 .max(Comparator.comparingLong(reply -> reply.getReport().getAppliedIndex()))
-                .ifPresent(newest -> checkUsers(new AccessUserCheck(newest.getAccessUsersList()), authByMember, findings));
+                .ifPresent(
+                        newest -> checkUsers(new AccessUserCheck(newest.getAccessUsersList()), authByMember, findings));
     }
 
-    private static void checkUsers(AccessUserCheck userCheck, Map<String, AuthenticationConfig> authByMember, Findings findings) {
+    private static void checkUsers(
+            AccessUserCheck userCheck, Map<String, AuthenticationConfig> authByMember, Findings findings) {
         List<AccessUserCheck.Problem> problems = userCheck.findProblems(authByMember);
         for (AccessUserCheck.Problem problem : problems) {
             String location = String.join(", ", problem.members());
@@ -53,7 +55,8 @@ final class AccessCheck {
                     "the members identify clients differently: " + summary,
                     "give all nodes the same users and the same client_auth_type in --web.config.file");
         } else {
-            findings.addOk(ACCESS, "cluster", summary + (userCheck.users().isEmpty() ? "; there are no access rules" : ""));
+            findings.addOk(
+                    ACCESS, "cluster", summary + (userCheck.users().isEmpty() ? "; there are no access rules" : ""));
         }
     }
 }

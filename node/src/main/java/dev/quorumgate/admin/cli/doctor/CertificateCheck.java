@@ -33,18 +33,27 @@ final class CertificateCheck {
      * its approaching expiry is only a warning.
      */
     void checkServedCertificate(String subject, Instant notBefore, Instant notAfter) {
-        checkExpiry(subject, notAfter, notBefore.plus(WARNING_THRESHOLD).isAfter(notAfter) ? Duration.ZERO : ERROR_THRESHOLD, SERVED_ADVICE);
+        checkExpiry(
+                subject,
+                notAfter,
+                notBefore.plus(WARNING_THRESHOLD).isAfter(notAfter) ? Duration.ZERO : ERROR_THRESHOLD,
+                SERVED_ADVICE);
     }
 
     private void checkExpiry(String description, Instant notAfter, Duration errorThreshold, String advice) {
         Duration remaining = Duration.between(now, notAfter);
         if (remaining.isNegative()) {
             findings.addError(
-                    "certificates", location, description + ": expired " + Cell.formatDuration(remaining.negated()) + " ago", advice);
+                    "certificates",
+                    location,
+                    description + ": expired " + Cell.formatDuration(remaining.negated()) + " ago",
+                    advice);
         } else if (remaining.compareTo(errorThreshold) < 0) {
-            findings.addError("certificates", location, description + ": expires in " + Cell.formatDuration(remaining), advice);
+            findings.addError(
+                    "certificates", location, description + ": expires in " + Cell.formatDuration(remaining), advice);
         } else if (remaining.compareTo(WARNING_THRESHOLD) < 0) {
-            findings.addWarning("certificates", location, description + ": expires in " + Cell.formatDuration(remaining), advice);
+            findings.addWarning(
+                    "certificates", location, description + ": expires in " + Cell.formatDuration(remaining), advice);
         } else {
             findings.addOk("certificates", location, description + ": valid for " + remaining.toDays() + " more days");
         }

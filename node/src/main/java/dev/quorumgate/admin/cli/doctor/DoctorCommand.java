@@ -78,7 +78,8 @@ public final class DoctorCommand extends OnlineCommand {
     @Override
     protected ExitCode run(Endpoints endpoints) throws Exception {
         Findings findings = new Findings();
-        EndpointCheck endpointCheck = new EndpointCheck(endpoints.addresses(), endpoints.remainingTimeAtMost(CONNECT_TIMEOUT_MAX));
+        EndpointCheck endpointCheck =
+                new EndpointCheck(endpoints.addresses(), endpoints.remainingTimeAtMost(CONNECT_TIMEOUT_MAX));
         endpoints.moveToFront(endpointCheck.reachableEndpoints());
         Optional<StatusReply> status = Optional.empty();
         Optional<RuntimeException> failure = Optional.empty();
@@ -97,7 +98,8 @@ public final class DoctorCommand extends OnlineCommand {
         } catch (CliException e) {
             failure = Optional.of(e);
         }
-        List<X509Certificate> caCerts = httpCaCerts == null ? List.of() : readCertificates("--http-ca-file", httpCaCerts);
+        List<X509Certificate> caCerts =
+                httpCaCerts == null ? List.of() : readCertificates("--http-ca-file", httpCaCerts);
         HttpCheck http =
                 new HttpCheck(caCerts, status.map(StatusReply::getClusterId).orElse(""), unreachable, findings);
         for (String url : urls) {
@@ -106,7 +108,11 @@ public final class DoctorCommand extends OnlineCommand {
         unreachable.addFindings(findings);
         if (scrapeConfig != null) {
             String text = readTextFile("--scrape-config", scrapeConfig);
-            ScrapeConfigCheck.run(text, buildScrapedCluster(status), ScrapeAuthCheck.fromDiagnostics(endpoints, replies, findings), findings);
+            ScrapeConfigCheck.run(
+                    text,
+                    buildScrapedCluster(status),
+                    ScrapeAuthCheck.fromDiagnostics(endpoints, replies, findings),
+                    findings);
         }
         printReport(showsAll || format() != OutputFormat.TABLE ? findings.toFullReport() : findings.toProblemReport());
         if (failure.isPresent()) {
@@ -142,7 +148,8 @@ public final class DoctorCommand extends OnlineCommand {
                 NodeCheck.run(reply.join(), Instant.now(), unreachable, findings);
                 replies.add(reply.join());
             } catch (CompletionException e) {
-                findings.addDiagnosticsFailure(name, String.valueOf(Status.fromThrowable(e).getDescription()));
+                findings.addDiagnosticsFailure(
+                        name, String.valueOf(Status.fromThrowable(e).getDescription()));
             }
         });
         BackupCheck.run(replies, findings);

@@ -92,8 +92,8 @@ public final class Findings {
                 .sorted(Comparator.comparing(Finding::severity).reversed())
                 .forEach(finding -> report.addField(
                         finding.check,
-                        Cell.of(finding.severity.lowerCaseName() + "  " + finding.location + ": " + finding.message + "\nwhat to do: "
-                                        + finding.advice)
+                        Cell.of(finding.severity.lowerCaseName() + "  " + finding.location + ": " + finding.message
+                                        + "\nwhat to do: " + finding.advice)
                                 .withStyle(finding.severity.style)));
         return addCounts(report);
     }

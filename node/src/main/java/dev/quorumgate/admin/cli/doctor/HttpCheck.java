@@ -76,7 +76,8 @@ final class HttpCheck {
         try {
             checkReadiness(url, HttpRequests.newBuilder(URI.create(url.replaceAll("/+$", "") + "/-/ready")), maxWait);
         } catch (UnknownHostException e) {
-            findings.addError("http", url, "cannot connect: " + e.getMessage(), "use another host name or the IP address");
+            findings.addError(
+                    "http", url, "cannot connect: " + e.getMessage(), "use another host name or the IP address");
         } catch (IllegalArgumentException e) {
             findings.addError("http", url, "this is not a URL: " + e.getMessage(), "write it as http://HOST:9091");
         }
@@ -158,13 +159,15 @@ final class HttpCheck {
      * Returns the nodes of other clusters that respond to the request. Sends the request repeatedly, because a load
      * balancer may route it to a different node each time.
      */
-    private Set<String> findOtherClusterNodes(HttpRequest.Builder request, HttpResponse<String> firstResponse, long deadlineNanos)
+    private Set<String> findOtherClusterNodes(
+            HttpRequest.Builder request, HttpResponse<String> firstResponse, long deadlineNanos)
             throws InterruptedException {
         Set<String> foreignNodes = new TreeSet<>();
         describeIfOtherCluster(firstResponse).ifPresent(foreignNodes::add);
         for (int i = 1; i < REQUESTS_MAX && !clusterId.isEmpty() && deadlineNanos - System.nanoTime() > 0; i++) {
             try {
-                describeIfOtherCluster(send(tlsContext, request, Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()))))
+                describeIfOtherCluster(send(
+                                tlsContext, request, Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()))))
                         .ifPresent(foreignNodes::add);
             } catch (IOException e) {
                 break; // the other checks report a member that is down
@@ -192,7 +195,8 @@ final class HttpCheck {
     }
 
     private void warnClientCertRequired(String url) {
-        findings.addWarning("http", url, "it responds, but needs a client certificate", "check /-/ready with curl --cert");
+        findings.addWarning(
+                "http", url, "it responds, but needs a client certificate", "check /-/ready with curl --cert");
     }
 
     private void reportRequestFailure(String url, IOException failure, Optional<String> proxyAdvice, Duration probeWait)
@@ -217,7 +221,8 @@ final class HttpCheck {
             probeCertificate(url, probeWait);
         } else if (proxyAdvice.isPresent()) {
             findings.addError("http", url, "no response: " + failure, proxyAdvice.get());
-        } else if (!unreachable.tryAttributeUrlFailure(url, URI.create(url).getRawAuthority().replaceAll(".*@|:\\d*$", ""))) {
+        } else if (!unreachable.tryAttributeUrlFailure(
+                url, URI.create(url).getRawAuthority().replaceAll(".*@|:\\d*$", ""))) {
             findings.addError(
                     "http",
                     url,

@@ -88,7 +88,8 @@ final class NodeCheck {
             }
         }
         if (!peerProbes.isEmpty()) {
-            findings.addOkIfNoNewFindings(sizeBefore, "ports", name, "it reaches all ports of " + describeProbedPeers());
+            findings.addOkIfNoNewFindings(
+                    sizeBefore, "ports", name, "it reaches all ports of " + describeProbedPeers());
         }
     }
 
@@ -120,8 +121,9 @@ final class NodeCheck {
         NodeReport report = reply.getReport();
         long free = report.getDiskFreeBytes();
         long reserve = report.getDiskReserveBytes();
-        String spaceSummary = ByteCount.formatPrecisely(free) + " of " + ByteCount.formatPrecisely(report.getDiskTotalBytes())
-                + " are free at '" + reply.getStoragePath() + "' (" + reply.getStorageKind() + ")";
+        String spaceSummary =
+                ByteCount.formatPrecisely(free) + " of " + ByteCount.formatPrecisely(report.getDiskTotalBytes())
+                        + " are free at '" + reply.getStoragePath() + "' (" + reply.getStorageKind() + ")";
         String advice = "free some space, or stop the node and move the data to a larger disk (--storage.path)";
         if (free < reserve) {
             findings.addError("disk", name, spaceSummary + ", less than --storage.reserve", advice);
@@ -221,7 +223,8 @@ final class NodeCheck {
         } else if (limit < FILES_MIN || reply.getFilesOpen() > limit / 10 * 9) {
             findings.addError("file limit", name, summary, advice);
         } else if (limit < FILES_RECOMMENDED) {
-            findings.addWarning("file limit", name, summary + "; each client connection needs a file descriptor", advice);
+            findings.addWarning(
+                    "file limit", name, summary + "; each client connection needs a file descriptor", advice);
         } else {
             findings.addOk("file limit", name, summary);
         }
@@ -238,7 +241,8 @@ final class NodeCheck {
                 findings.addError(
                         "certificates",
                         name,
-                        description + ": it is not valid for " + missingHost + ", so the other members reject this node",
+                        description + ": it is not valid for " + missingHost
+                                + ", so the other members reject this node",
                         "copy the directory created by 'quorumgate tls node " + missingHost
                                 + "' to this machine; no restart is needed");
             }

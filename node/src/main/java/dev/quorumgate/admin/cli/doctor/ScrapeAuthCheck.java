@@ -88,7 +88,8 @@ record ScrapeAuthCheck(boolean usesTls, Set<String> users, Rules rules) {
                     "the nodes require basic auth, and the job has no credentials: scrapes get 401",
                     BASIC_AUTH_ADVICE);
         } else if (user.isPresent() && !users.contains(user.get())) {
-            findings.addError(CHECK, location, "no node has the user \"" + user.get() + "\": scrapes get 401", BASIC_AUTH_ADVICE);
+            findings.addError(
+                    CHECK, location, "no node has the user \"" + user.get() + "\": scrapes get 401", BASIC_AUTH_ADVICE);
         } else {
             user.ifPresent(name -> checkPermission(job, List.of(name), location, findings));
         }

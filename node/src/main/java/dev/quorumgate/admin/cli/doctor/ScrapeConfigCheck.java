@@ -62,11 +62,14 @@ public final class ScrapeConfigCheck {
         try {
             config = new Yaml(new SafeConstructor(new LoaderOptions())).load(yaml);
         } catch (YAMLException e) {
-            findings.addError(CHECK, "file", "it is not valid YAML: " + describeYamlError(e), "promtool check config FILE");
+            findings.addError(
+                    CHECK, "file", "it is not valid YAML: " + describeYamlError(e), "promtool check config FILE");
             return;
         }
         List<ScrapeJob> jobs = config instanceof Map<?, ?> map
-                ? ScrapeJob.parseAll(map).stream().filter(this::scrapesThisCluster).toList()
+                ? ScrapeJob.parseAll(map).stream()
+                        .filter(this::scrapesThisCluster)
+                        .toList()
                 : List.of();
         if (jobs.isEmpty()) {
             findings.addError(
@@ -110,7 +113,10 @@ public final class ScrapeConfigCheck {
         String location = "job " + job.name();
         if (!job.unknownCollectValues().isEmpty()) {
             findings.addError(
-                    CHECK, location, "collect[]=" + job.unknownCollectValues().get(0) + " returns 400", "use pushed or node");
+                    CHECK,
+                    location,
+                    "collect[]=" + job.unknownCollectValues().get(0) + " returns 400",
+                    "use pushed or node");
         }
         authCheck.checkJob(job, location, findings);
         if (job.scrapesPushedMetrics()) {
@@ -123,7 +129,9 @@ public final class ScrapeConfigCheck {
                     "it has one target. If the target is a node, the other nodes are not scraped. If it is a load balancer,"
                             + " the nodes' own counters come from a different node each time, and seem to be reset",
                     TWO_JOBS_ADVICE);
-        } else if (job.scrapesNodeMetrics() && !job.usesDiscovery() && job.targets().size() < cluster.size()) {
+        } else if (job.scrapesNodeMetrics()
+                && !job.usesDiscovery()
+                && job.targets().size() < cluster.size()) {
             findings.addWarning(
                     CHECK,
                     location,

@@ -93,10 +93,13 @@ record ScrapeJob(
                 job.keySet().stream().anyMatch(key -> String.valueOf(key).endsWith("_sd_configs")),
                 collectValues,
                 Boolean.TRUE.equals(job.get("honor_labels")),
-                Quantities.parseDuration(String.valueOf(job.containsKey(INTERVAL_KEY) ? job.get(INTERVAL_KEY) : defaultInterval)),
+                Quantities.parseDuration(
+                        String.valueOf(job.containsKey(INTERVAL_KEY) ? job.get(INTERVAL_KEY) : defaultInterval)),
                 "https".equals(job.get("scheme")),
                 job.get("tls_config") instanceof Map<?, ?> tls && hasSecret(tls, "cert"),
-                job.get("basic_auth") instanceof Map<?, ?> section ? Optional.of(parseBasicAuth(section)) : Optional.empty());
+                job.get("basic_auth") instanceof Map<?, ?> section
+                        ? Optional.of(parseBasicAuth(section))
+                        : Optional.empty());
     }
 
     private static BasicAuth parseBasicAuth(Map<?, ?> section) {

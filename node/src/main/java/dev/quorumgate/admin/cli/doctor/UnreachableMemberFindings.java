@@ -93,7 +93,7 @@ final class UnreachableMemberFindings {
                     .add(probe.getAddress());
         } else if (probe.getAddress().equals(member.address().getAdminAddress())) {
             // An open Raft port proves nothing, because the OS accepts connections even for a hung process.
-                member.reachableFrom.add(sourceMember);
+            member.reachableFrom.add(sourceMember);
         }
         return true;
     }
@@ -104,9 +104,9 @@ final class UnreachableMemberFindings {
      */
     boolean tryAttributeEndpointFailure(String endpoint) {
         Optional<UnreachableMember> owner = members.values().stream()
-                .filter(member ->
-                        HostPorts.portOf(endpoint).equals(HostPorts.portOf(member.address().getAdminAddress()))
-                                && isOnHost(member.address(), HostPorts.hostOf(endpoint)))
+                .filter(member -> HostPorts.portOf(endpoint)
+                                .equals(HostPorts.portOf(member.address().getAdminAddress()))
+                        && isOnHost(member.address(), HostPorts.hostOf(endpoint)))
                 .findFirst();
         owner.ifPresent(member -> member.consequences.add("the endpoint " + endpoint + " does not accept connections"));
         return owner.isPresent();
@@ -141,7 +141,8 @@ final class UnreachableMemberFindings {
             findings.addError(
                     "members",
                     name,
-                    describeCause(member) + (consequences.isEmpty() ? "" : ". As a result, " + String.join("; ", consequences)),
+                    describeCause(member)
+                            + (consequences.isEmpty() ? "" : ". As a result, " + String.join("; ", consequences)),
                     buildAdvice(name, member));
         });
     }
@@ -150,7 +151,8 @@ final class UnreachableMemberFindings {
         String reason = member.row.getSilentBecause();
         if (reason.isEmpty()) {
             String unreadyReason = member.row.getReport().getUnreadyBecause();
-            return "it is running, but does not replicate" + (unreadyReason.isEmpty() ? "" : " (" + unreadyReason + ")");
+            return "it is running, but does not replicate"
+                    + (unreadyReason.isEmpty() ? "" : " (" + unreadyReason + ")");
         }
         return member.reachableFrom.isEmpty()
                 ? "it is down or partitioned (" + reason + ")"

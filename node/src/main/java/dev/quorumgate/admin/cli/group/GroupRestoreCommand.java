@@ -71,8 +71,8 @@ public final class GroupRestoreCommand extends OnlineCommand {
                     .mapToLong(ListDeletionsReply.Deletion::getGroups)
                     .sum();
             if (listedGroups < preview.getGroups()) {
-                printMessage("showing the latest " + preview.getDeletionsCount() + " deletions, with " + listedGroups + " of "
-                        + preview.getGroups() + " groups; --match finds older ones");
+                printMessage("showing the latest " + preview.getDeletionsCount() + " deletions, with " + listedGroups
+                        + " of " + preview.getGroups() + " groups; --match finds older ones");
             }
             long listedSeries = preview.getSeriesDeletionsList().stream()
                     .mapToLong(ListDeletionsReply.SeriesDeletion::getSeries)

@@ -89,7 +89,8 @@ public final class JobListCommand extends OnlineCommand {
         if (format() != OutputFormat.TABLE) {
             report.addField("total", Cell.of(reply.getTotal()))
                     .addField("unreachable_members", Cell.of(List.copyOf(reply.getSilentList())))
-                    .addField("applied_index", reply.hasAppliedIndex() ? Cell.of(reply.getAppliedIndex()) : Cell.empty());
+                    .addField(
+                            "applied_index", reply.hasAppliedIndex() ? Cell.of(reply.getAppliedIndex()) : Cell.empty());
         }
         Report.Section jobs = report.addSection("jobs")
                 .addColumn("job")
@@ -123,14 +124,17 @@ public final class JobListCommand extends OnlineCommand {
                     overdueGroupsCell(job, showsLabels),
                     Cell.of(job.getOverdueGroups()),
                     optionalCell(job.getFailureCause()),
-                    job.getFailureLabelsCount() == 0 ? Cell.empty() : CliMessages.labelsCell(job.getFailureLabelsList()),
+                    job.getFailureLabelsCount() == 0
+                            ? Cell.empty()
+                            : CliMessages.labelsCell(job.getFailureLabelsList()),
                     CliMessages.timeCell(job.getNextNanos()),
                     optionalCell(job.getCron()),
                     optionalCell(job.getTimezone()),
                     optionalCell(job.getLastOutput()));
             Map<String, @Nullable Object> extraFields = new LinkedHashMap<>();
             apiJob.fields()
-                    .forEach((key, value) -> extraFields.put(CONFLICTING_FIELDS.contains(key) ? key + "_details" : key, value));
+                    .forEach((key, value) ->
+                            extraFields.put(CONFLICTING_FIELDS.contains(key) ? key + "_details" : key, value));
             jobs.extendLastRow(extraFields);
             if (format() == OutputFormat.TABLE && !jobName.isEmpty()) {
                 addChecksSection(report, apiJob.objectListField("checks"));
@@ -280,9 +284,9 @@ public final class JobListCommand extends OnlineCommand {
                     CellStyle.PLAIN);
         }
         if (!job.getCron().isEmpty()) {
-return Cell.of(seconds, job.getCron() + " " + job.getTimezone());
-}
-return Cell.of(seconds, job.getRegular() ? Cell.formatDuration(Duration.ofSeconds(seconds)) : "irregular");
+            return Cell.of(seconds, job.getCron() + " " + job.getTimezone());
+        }
+        return Cell.of(seconds, job.getRegular() ? Cell.formatDuration(Duration.ofSeconds(seconds)) : "irregular");
     }
 
     /**
@@ -305,7 +309,8 @@ return Cell.of(seconds, job.getRegular() ? Cell.formatDuration(Duration.ofSecond
             symbols.append(runSymbol(run.getResult()));
         }
         return Cell.of(
-                Objects.requireNonNullElse(apiJob.fields().get("runs"), data), symbols.isEmpty() ? "-" : symbols.toString());
+                Objects.requireNonNullElse(apiJob.fields().get("runs"), data),
+                symbols.isEmpty() ? "-" : symbols.toString());
     }
 
     /**
@@ -314,8 +319,9 @@ return Cell.of(seconds, job.getRegular() ? Cell.formatDuration(Duration.ofSecond
      */
     private static Cell failureCell(JobSummary job, boolean showsLabels) {
         String line = job.getFailureReason().lines().findFirst().orElse("");
-        String labelsPrefix =
-                showsLabels && job.getFailureLabelsCount() > 1 ? formatLabelsWithoutJob(job.getFailureLabelsList()) + " " : "";
+        String labelsPrefix = showsLabels && job.getFailureLabelsCount() > 1
+                ? formatLabelsWithoutJob(job.getFailureLabelsList()) + " "
+                : "";
         return line.isEmpty()
                 ? Cell.empty()
                 : Cell.of(job.getFailureReason(), labelsPrefix + Utf16.truncate(line, REASON_LENGTH_MAX));
@@ -337,6 +343,9 @@ return Cell.of(seconds, job.getRegular() ? Cell.formatDuration(Duration.ofSecond
     }
 
     private static String formatLabelsWithoutJob(List<Label> groupingLabels) {
-        return Utf16.truncate(CliMessages.labelsCell(groupingLabels.subList(1, groupingLabels.size())).text(), REASON_LENGTH_MAX);
+        return Utf16.truncate(
+                CliMessages.labelsCell(groupingLabels.subList(1, groupingLabels.size()))
+                        .text(),
+                REASON_LENGTH_MAX);
     }
 }

@@ -100,7 +100,8 @@ public final class JobRetireCommand extends OnlineCommand {
         if (check.isPresent() && !labels.isEmpty()) {
             throw usageError("use -g or --check, not both");
         }
-        RetireJobRequest.Builder request = RetireJobRequest.newBuilder().setJob(jobArgument.orElseGet(jobOption::orElseThrow));
+        RetireJobRequest.Builder request =
+                RetireJobRequest.newBuilder().setJob(jobArgument.orElseGet(jobOption::orElseThrow));
         check.ifPresent(request::setCheck);
         if (!labels.isEmpty()) {
             request.setCheck(labels.entrySet().stream()

@@ -59,7 +59,8 @@ public final class TopCommand extends OnlineCommand {
         }
         printReport(report);
         if (limit > ROWS_MAX && reply.getGroupsBySeriesCount() == ROWS_MAX) {
-            printMessage("each list has at most " + ROWS_MAX + " rows; 'group list --sort=size --limit=0' shows all groups");
+            printMessage(
+                    "each list has at most " + ROWS_MAX + " rows; 'group list --sort=size --limit=0' shows all groups");
         }
         if (reply.getSilentCount() > 0) {
             printMessage("rejected pushes counted by " + String.join(", ", reply.getSilentList())

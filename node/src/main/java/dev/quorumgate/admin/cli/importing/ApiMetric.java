@@ -32,7 +32,8 @@ record ApiMetric(MetricType type, List<Label> labels, Map<?, ?> json) {
     static List<Label> parseLabels(Map<?, ?> json) throws SourceException {
         List<Label> labels = new ArrayList<>(json.size());
         for (Map.Entry<?, ?> entry : json.entrySet()) {
-            labels.add(new Label(String.valueOf(entry.getKey()), QueryApiJson.castToString(entry.getValue(), "labels")));
+            labels.add(
+                    new Label(String.valueOf(entry.getKey()), QueryApiJson.castToString(entry.getValue(), "labels")));
         }
         labels.sort(Label.BY_NAME);
         return List.copyOf(labels);
@@ -104,7 +105,8 @@ record ApiMetric(MetricType type, List<Label> labels, Map<?, ?> json) {
         Summary.Builder summary =
                 Summary.newBuilder().setSampleCount(readCount("count")).setSampleSum(readDouble("sum"));
         List<Quantile> quantiles = new ArrayList<>();
-        for (Map.Entry<?, ?> entry : QueryApiJson.requireObject(json, "quantiles").entrySet()) {
+        for (Map.Entry<?, ?> entry :
+                QueryApiJson.requireObject(json, "quantiles").entrySet()) {
             quantiles.add(Quantile.newBuilder()
                     .setQuantile(parseDouble(entry.getKey(), "quantiles"))
                     .setValue(parseDouble(entry.getValue(), "quantiles"))

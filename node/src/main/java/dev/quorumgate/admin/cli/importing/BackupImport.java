@@ -50,26 +50,33 @@ record BackupImport(Path file, BackupFile.NonGroupContent outline, Predicate<Gro
         }
         List<BackupResolver.FoundBackup> backups = BackupResolver.listBackups(path, warnings);
         for (BackupResolver.FoundBackup backup : backups) {
-            Optional<BackupImport> found =
-                    backup.manifest().clusterId().equals(clusterId) ? openIfMatching(backup.file(), selector) : Optional.empty();
+            Optional<BackupImport> found = backup.manifest().clusterId().equals(clusterId)
+                    ? openIfMatching(backup.file(), selector)
+                    : Optional.empty();
             if (found.isPresent()) {
                 return found.get();
             }
         }
         throw new CliException(
                 ExitCode.NOT_FOUND,
-                backups.stream().anyMatch(backup -> backup.manifest().clusterId().equals(clusterId))
+                backups.stream()
+                                .anyMatch(
+                                        backup -> backup.manifest().clusterId().equals(clusterId))
                         ? "no backup in '" + path + "' has a matching group; check --job and --match"
                         : "'" + path + "' has no backup of this cluster (" + clusterId + ")"
                                 + BackupResolver.describeNewestPerCluster(backups));
     }
 
-    private static Optional<BackupImport> openIfMatching(Path file, Predicate<GroupingKey> selector) throws IOException {
+    private static Optional<BackupImport> openIfMatching(Path file, Predicate<GroupingKey> selector)
+            throws IOException {
         boolean[] hasMatch = {false};
         try {
             BackupFile.NonGroupContent outline =
                     BackupFile.readGroups(file, group -> hasMatch[0] |= selector.test(group.key()));
-            return hasMatch[0] || !outline.rest().selectTombstones(selector, Set.of()).isEmpty()
+            return hasMatch[0]
+                            || !outline.rest()
+                                    .selectTombstones(selector, Set.of())
+                                    .isEmpty()
                     ? Optional.of(new BackupImport(file, outline, selector))
                     : Optional.empty();
         } catch (CorruptBackupException e) {
@@ -93,7 +100,9 @@ record BackupImport(Path file, BackupFile.NonGroupContent outline, Predicate<Gro
                     calls.submit(() -> importGroup(pushRpc, group, false));
                 }
             });
-            outline.rest().selectTombstones(selector, storedJobs).forEach(group -> calls.submit(() -> importGroup(pushRpc, group, true)));
+            outline.rest()
+                    .selectTombstones(selector, storedJobs)
+                    .forEach(group -> calls.submit(() -> importGroup(pushRpc, group, true)));
             calls.awaitAll();
         }
     }

@@ -114,7 +114,10 @@ final class BackupImportReport {
                                 countGroups(BackupEffect.RUNS),
                                 prefixIfDryRun("restored") + " in " + countGroups(BackupEffect.RUNS)
                                         + " groups, with their settings, and without unfinished runs"))
-                .addField("rules_differ", "rules", formatRulesComparison(backup.outline().rest().rules(), rules));
+                .addField(
+                        "rules_differ",
+                        "rules",
+                        formatRulesComparison(backup.outline().rest().rules(), rules));
         Report.Section section = report.addSection("groups")
                 .addColumn("group")
                 .addNumberColumn("families")

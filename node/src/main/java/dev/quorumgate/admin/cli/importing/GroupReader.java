@@ -45,7 +45,9 @@ final class GroupReader {
         }
         try {
             Map<?, ?> labels = QueryApiJson.requireObject(json, LABELS);
-            return isFamily(labels) ? skipGroupWithHiddenKey(json) : read(GroupingKey.of(ApiMetric.parseLabels(labels)), json);
+            return isFamily(labels)
+                    ? skipGroupWithHiddenKey(json)
+                    : read(GroupingKey.of(ApiMetric.parseLabels(labels)), json);
         } catch (IllegalArgumentException e) {
             throw new SourceException("its query API has an invalid group: " + e.getMessage());
         }
@@ -113,8 +115,8 @@ final class GroupReader {
         return family.getMetricCount() == 0 ? Optional.empty() : Optional.of(family.build());
     }
 
-    private Optional<Metric> mergeWithScrape(String family, ApiMetric apiMetric, String location, ImportWarnings groupWarnings)
-            throws SourceException {
+    private Optional<Metric> mergeWithScrape(
+            String family, ApiMetric apiMetric, String location, ImportWarnings groupWarnings) throws SourceException {
         Optional<Metric> scraped = scrape.findDetailedMetric(family, apiMetric.labels());
         if (scraped.isEmpty() || !apiMetric.isSameStateAs(scraped.get())) {
             return apiMetric.toProto();

@@ -178,7 +178,10 @@ final class GroupSplitter {
                 group.failure().reason(),
                 group.failure().source(),
                 group.sources().lastHost(),
-                pushedFamilies.stream().mapToLong(GroupFamily::pushedAtNanos).min().orElse(0),
+                pushedFamilies.stream()
+                        .mapToLong(GroupFamily::pushedAtNanos)
+                        .min()
+                        .orElse(0),
                 group.isExpired(),
                 group.hasExports(),
                 group.isRenamed() || (group.key().hasLabel("instance") && !key.hasLabel("instance")),
@@ -193,6 +196,9 @@ final class GroupSplitter {
                 Optional.of(group.runIntervals())
                         .filter(intervals -> intervals.lastNanos() != 0)
                         .map(intervals -> new GroupBackupState.SavedRunIntervals(
-                                intervals.firstNanos(), intervals.lastNanos(), intervals.gapSeconds(), intervals.earlierGapSeconds())));
+                                intervals.firstNanos(),
+                                intervals.lastNanos(),
+                                intervals.gapSeconds(),
+                                intervals.earlierGapSeconds())));
     }
 }

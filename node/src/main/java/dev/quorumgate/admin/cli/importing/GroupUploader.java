@@ -139,7 +139,8 @@ public final class GroupUploader implements AutoCloseable {
      * Sends a push request, and retries while the node reports {@code RESOURCE_EXHAUSTED}. An error that affects only
      * this group is returned as a rejection instead of being thrown.
      */
-    static PushReply pushWithRetry(Function<PushRequest, PushReply> pushRpc, PushRequest request) throws InterruptedException {
+    static PushReply pushWithRetry(Function<PushRequest, PushReply> pushRpc, PushRequest request)
+            throws InterruptedException {
         for (int attempt = 1; ; attempt++) {
             try {
                 return pushRpc.apply(request);

@@ -142,7 +142,8 @@ public final class ImportCommand extends OnlineCommand {
                 uploader.awaitAll();
             } catch (CliException | StatusRuntimeException e) {
                 if (!uploader.results().isEmpty()) {
-                    printMessage("stopped after " + CliMessages.formatGroupCount(uploader.results().size()) + "; it is safe to retry");
+                    printMessage("stopped after "
+                            + CliMessages.formatGroupCount(uploader.results().size()) + "; it is safe to retry");
                 }
                 throw e;
             }
@@ -177,8 +178,8 @@ public final class ImportCommand extends OnlineCommand {
                 printProgress(report.groupCount());
             });
         } catch (IOException | StatusRuntimeException e) {
-            printMessage("stopped after " + CliMessages.formatGroupCount(report.groupCount()) + "; it is safe to retry with '" + backup.file()
-                    + "'");
+            printMessage("stopped after " + CliMessages.formatGroupCount(report.groupCount())
+                    + "; it is safe to retry with '" + backup.file() + "'");
             throw e;
         }
         printReport(report.build(backup, rules));
@@ -225,8 +226,8 @@ public final class ImportCommand extends OnlineCommand {
         try {
             address = SourceAddress.of(location);
         } catch (IllegalArgumentException e) {
-            throw usageError("'" + location + "': " + (location.contains("://") ? "" : "there is no such file; otherwise ")
-                    + e.getMessage());
+            throw usageError("'" + location + "': "
+                    + (location.contains("://") ? "" : "there is no such file; otherwise ") + e.getMessage());
         }
         if ((user == null) != (passwordFile == null)) {
             throw usageError("--user and --password-file must be used together");
@@ -235,9 +236,11 @@ public final class ImportCommand extends OnlineCommand {
             if (location.startsWith("http:")) {
                 printMessage("the password is sent unencrypted to " + address + "; use https if possible");
             }
-            address = address.withBasicAuth(user, readTextFile("--password-file", passwordFile).replaceFirst("\\R$", ""));
+            address = address.withBasicAuth(
+                    user, readTextFile("--password-file", passwordFile).replaceFirst("\\R$", ""));
         }
-        return Optional.of(caFile == null ? address : address.withSslContext(loadTrustContext("--source-ca-file", caFile)));
+        return Optional.of(
+                caFile == null ? address : address.withSslContext(loadTrustContext("--source-ca-file", caFile)));
     }
 
     private void printProgress(long groups) {

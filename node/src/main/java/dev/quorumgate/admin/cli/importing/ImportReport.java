@@ -38,7 +38,10 @@ final class ImportReport {
         for (Result result : Result.values()) {
             long tableRows = result == Result.UNCHANGED ? 0 : ROWS_MAX;
             long rows = !isTableOutput || result == Result.REFUSED ? Long.MAX_VALUE : tableRows;
-            filterByResult(result).sorted(Comparator.comparing(GroupResult::key)).limit(rows).forEach(listedGroups::add);
+            filterByResult(result)
+                    .sorted(Comparator.comparing(GroupResult::key))
+                    .limit(rows)
+                    .forEach(listedGroups::add);
         }
         listedGroups.sort(Comparator.comparing(GroupResult::key));
     }
@@ -60,7 +63,9 @@ final class ImportReport {
                 .addField("stored", formatStoredLabel(), formatGroupCount(Result.STORED))
                 .addField(
                         "series",
-                        Cell.of(filterByResult(Result.STORED).mapToLong(GroupResult::series).sum()))
+                        Cell.of(filterByResult(Result.STORED)
+                                .mapToLong(GroupResult::series)
+                                .sum()))
                 .addField("unchanged", formatGroupCount(Result.UNCHANGED))
                 .addField("newer_here", "pushed here since", formatGroupCount(Result.PUSHED_SINCE))
                 .addField("deleted_here", "deleted here since", formatGroupCount(Result.DELETED_SINCE))

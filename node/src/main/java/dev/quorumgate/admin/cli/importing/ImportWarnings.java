@@ -56,7 +56,10 @@ public final class ImportWarnings {
     }
 
     void add(LossKind loss, long count, String location) {
-        occurrences.merge(loss, new Occurrences(count, location), (old, added) -> new Occurrences(old.count + added.count, old.example));
+        occurrences.merge(
+                loss,
+                new Occurrences(count, location),
+                (old, added) -> new Occurrences(old.count + added.count, old.example));
     }
 
     long count(LossKind loss) {
@@ -71,7 +74,7 @@ public final class ImportWarnings {
                 .addNumberColumn("count")
                 .addColumn("why")
                 .addColumn("first", "FIRST MET");
-        occurrences.forEach((loss, entry) ->
-                section.addRow(Cell.of(loss.description), Cell.of(entry.count), Cell.of(loss.reason), Cell.of(entry.example)));
+        occurrences.forEach((loss, entry) -> section.addRow(
+                Cell.of(loss.description), Cell.of(entry.count), Cell.of(loss.reason), Cell.of(entry.example)));
     }
 }

@@ -57,7 +57,8 @@ final class PushgatewayClient {
         if (status == OK) {
             return new ReadTimeoutInputStream(response.body(), timeout);
         }
-        String message = address + path + " returns " + status + readErrorExcerpt(response) + formatProxyHint(response.uri());
+        String message =
+                address + path + " returns " + status + readErrorExcerpt(response) + formatProxyHint(response.uri());
         if (status == UNAUTHORIZED || status == FORBIDDEN) {
             throw new CliException(ExitCode.AUTHENTICATION, message + "\nare --user and --password-file correct?");
         }

@@ -16,7 +16,8 @@ import javax.net.ssl.SSLContext;
  * @param tls a TLS context with custom CAs, or empty to use the system trust store
  */
 public record SourceAddress(String baseUrl, Optional<String> authorization, Optional<SSLContext> tls) {
-    private static final String INVALID_URL_MESSAGE = "expected http://HOST:PORT or https://HOST:PORT, optionally with a path";
+    private static final String INVALID_URL_MESSAGE =
+            "expected http://HOST:PORT or https://HOST:PORT, optionally with a path";
 
     /**
      * Parses a Pushgateway URL entered by the user.

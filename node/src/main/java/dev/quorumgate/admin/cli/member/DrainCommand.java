@@ -105,7 +105,9 @@ public final class DrainCommand extends OnlineCommand {
                         .setDrained(newRequest()
                                 .setBeforeStop(true)
                                 .setWaitMillis(Math.max(
-                                        0, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()) - POLL_INTERVAL_MILLIS))
+                                        0,
+                                        TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime())
+                                                - POLL_INTERVAL_MILLIS))
                                 .setAcceptNoMajority(!isInGracePeriod)
                                 .setAllowFullStop(allowsFullStop)
                                 .build());

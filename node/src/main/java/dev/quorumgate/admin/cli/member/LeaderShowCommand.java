@@ -19,7 +19,8 @@ public final class LeaderShowCommand extends OnlineCommand {
         if (reply.getLeader().isEmpty()) {
             throw new CliException(ExitCode.NO_QUORUM, "no leader has a quorum; see 'quorumgate status'");
         }
-        printReport(new Report().addField("leader", Cell.of(reply.getLeader())).addField("term", Cell.of(reply.getTerm())));
+        printReport(
+                new Report().addField("leader", Cell.of(reply.getLeader())).addField("term", Cell.of(reply.getTerm())));
         return ExitCode.DONE;
     }
 }

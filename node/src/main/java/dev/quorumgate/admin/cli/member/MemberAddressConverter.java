@@ -18,6 +18,8 @@ final class MemberAddressConverter implements ITypeConverter<MemberAddress> {
             throw new TypeConversionException("expected " + LABEL + ", got '" + text + "'");
         }
         // The peer ID depends on the node's data directory, which only the leader knows.
-        return members.get().members().get(0).toProto().toBuilder().clearPeerId().build();
+        return members.get().members().get(0).toProto().toBuilder()
+                .clearPeerId()
+                .build();
     }
 }

@@ -124,7 +124,11 @@ abstract class MembershipCommand extends OnlineCommand {
         }
 
         final void printResult(MemberProgress progress) {
-            Report report = buildReport(progress.getMember().getName(), progress.getNothingToDo(), progress.getQuorum(), progress.getNote());
+            Report report = buildReport(
+                    progress.getMember().getName(),
+                    progress.getNothingToDo(),
+                    progress.getQuorum(),
+                    progress.getNote());
             if (forceOption().isDryRun()) {
                 report.addField("start_command", Cell.of(progress.getStartCommand()));
             }

@@ -34,8 +34,7 @@ final class TableFitter {
         for (int i = section.columns.size() - 1; i > 0; i--) {
             int column = i;
             if (section.rows.stream()
-                    .allMatch(
-                            row -> row.get(column).text().equals(Cell.empty().text()))) {
+                    .allMatch(row -> row.get(column).text().equals(Cell.empty().text()))) {
                 removeColumn(section, column);
             }
         }
@@ -57,7 +56,8 @@ final class TableFitter {
 
     /** Converts a single-row table into a list of header-value pairs, so that no column has to be omitted. */
     private static Report.Section transpose(Report.Section section) {
-        Report.Section pairs = new Report.Section(section.key).addColumn("field").addColumn("value");
+        Report.Section pairs =
+                new Report.Section(section.key).addColumn("field").addColumn("value");
         for (int i = 0; i < section.columns.size(); i++) {
             pairs.addRow(
                     Cell.of(section.columns.get(i).header()),
@@ -82,7 +82,9 @@ final class TableFitter {
     }
 
     private int remainingWidth(List<Integer> widths) {
-        return width - widths.stream().mapToInt(Integer::intValue).sum() - TableRenderer.COLUMN_GAP.length() * (widths.size() - 1);
+        return width
+                - widths.stream().mapToInt(Integer::intValue).sum()
+                - TableRenderer.COLUMN_GAP.length() * (widths.size() - 1);
     }
 
     private Report.Section wrapCells(Report.Section section) {
@@ -95,13 +97,15 @@ final class TableFitter {
         Report.Section wrapped = new Report.Section(section.key);
         wrapped.columns.addAll(section.columns);
         for (List<Cell> row : section.rows) {
-            List<String> remaining = new ArrayList<>(row.stream().map(TableRenderer::escapeText).toList());
+            List<String> remaining =
+                    new ArrayList<>(row.stream().map(TableRenderer::escapeText).toList());
             do {
                 List<Cell> line = new ArrayList<>();
                 for (int i = 0; i < row.size(); i++) {
                     String lineText = takeFirstLine(remaining.get(i), widths.get(i));
                     line.add(Cell.of(lineText, lineText).withStyle(row.get(i).style()));
-                    remaining.set(i, remaining.get(i).substring(lineText.length()).stripLeading());
+                    remaining.set(
+                            i, remaining.get(i).substring(lineText.length()).stripLeading());
                 }
                 wrapped.rows.add(line);
             } while (!remaining.stream().allMatch(String::isEmpty));

@@ -24,7 +24,8 @@ final class TableRenderer {
                     .append(COLUMN_GAP);
             // Indent continuation lines, so that they cannot be mistaken for other fields.
             text.append(Stream.of(field.value().text().split("\n", -1))
-                    .map(line -> renderCell(Cell.of(line, line).withStyle(field.value().style()), useColor))
+                    .map(line -> renderCell(
+                            Cell.of(line, line).withStyle(field.value().style()), useColor))
                     .collect(Collectors.joining("\n" + " ".repeat(labelWidth) + COLUMN_GAP, "", "\n")));
         }
         for (Report.Section section : report.sections()) {

@@ -30,7 +30,8 @@ public final class RulesApplyCommand extends RulesFileCommand {
     @Override
     protected ExitCode run() throws Exception {
         String text = readRulesText();
-        Optional<Prompt> prompt = isDryRun || assumeYes ? Optional.empty() : Prompt.openIfInteractive(err(), readsStdin());
+        Optional<Prompt> prompt =
+                isDryRun || assumeYes ? Optional.empty() : Prompt.openIfInteractive(err(), readsStdin());
         return prompt.isPresent() ? applyInteractively(text, prompt.get()) : apply(text);
     }
 

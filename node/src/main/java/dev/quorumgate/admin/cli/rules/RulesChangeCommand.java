@@ -54,7 +54,8 @@ abstract class RulesChangeCommand extends ClusterCommand {
      * @param file the document's name in error messages
      * @param version the version that the cluster's current rules must have, or empty to accept any version
      */
-    final ApplyRulesReply sendRules(String file, ApplyRulesRequest.Builder request, OptionalLong version) throws Exception {
+    final ApplyRulesReply sendRules(String file, ApplyRulesRequest.Builder request, OptionalLong version)
+            throws Exception {
         ApplyRulesReply reply = withEndpoints(endpoints -> version.isEmpty()
                 ? endpoints.stub().applyRules(request.build())
                 : endpoints
@@ -105,8 +106,8 @@ abstract class RulesChangeCommand extends ClusterCommand {
     }
 
     /**
-     * Prints the result of a confirmed change. Table output gets only a short message, because {@link #confirmChange} has
-     * already shown the effects.
+     * Prints the result of a confirmed change. Table output gets only a short message, because {@link #confirmChange}
+     * has already shown the effects.
      */
     final void printConfirmedResult(ApplyRulesReply reply, String text) {
         if (format() == OutputFormat.TABLE) {

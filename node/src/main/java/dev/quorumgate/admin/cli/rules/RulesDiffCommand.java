@@ -16,8 +16,8 @@ public final class RulesDiffCommand extends RulesFileCommand {
     @Override
     protected ExitCode run() throws Exception {
         String text = readRulesText();
-        ApplyRulesReply reply =
-                sendAndPrintWarnings(ApplyRulesRequest.newBuilder().setText(text).setDryRun(true));
+        ApplyRulesReply reply = sendAndPrintWarnings(
+                ApplyRulesRequest.newBuilder().setText(text).setDryRun(true));
         String diff = formatDiff(reply, file(), text);
         Report report = buildReport(reply, text, false);
         if (format() != OutputFormat.TABLE) {

@@ -56,7 +56,8 @@ final class RulesDraftFile implements AutoCloseable {
         }
         if (exitCode != 0) {
             throw new CliException(
-                    ExitCode.FAILED, "the editor '" + editor + "' exited with code " + exitCode + "; nothing was changed");
+                    ExitCode.FAILED,
+                    "the editor '" + editor + "' exited with code " + exitCode + "; nothing was changed");
         }
     }
 

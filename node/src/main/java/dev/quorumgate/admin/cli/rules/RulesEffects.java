@@ -31,18 +31,24 @@ final class RulesEffects {
                     Cell.of(rule.getSeries()),
                     Cell.ofCount(rule.hasMaxSeries() ? rule.getMaxSeries() : -1));
         }
-        Report.Section schedules = report.addSection("schedules").addNumberColumn("rule").addColumn("next_run");
+        Report.Section schedules =
+                report.addSection("schedules").addNumberColumn("rule").addColumn("next_run");
         for (int i = 0; i < reply.getRulesCount(); i++) {
             for (String time : reply.getRules(i).getNextRunsList()) {
                 schedules.addRow(Cell.of(i + 1), Cell.of(time));
             }
         }
-        Report.Section effects =
-                report.addSection("effects").addColumn("effect").addNumberColumn("groups").addColumn("meaning");
+        Report.Section effects = report.addSection("effects")
+                .addColumn("effect")
+                .addNumberColumn("groups")
+                .addColumn("meaning");
         Report.Section groups = report.addSection("groups").addColumn("effect").addColumn("group");
         for (ApplyRulesReply.Effect effect : reply.getEffectsList()) {
             if (effect.getGroups() > 0) {
-                effects.addRow(Cell.of(effect.getKind()), Cell.of(effect.getGroups()), Cell.of(describeEffect(effect.getKind())));
+                effects.addRow(
+                        Cell.of(effect.getKind()),
+                        Cell.of(effect.getGroups()),
+                        Cell.of(describeEffect(effect.getKind())));
             }
             effect.getFirstGroupsList().stream()
                     .limit(Math.max(0, limit))

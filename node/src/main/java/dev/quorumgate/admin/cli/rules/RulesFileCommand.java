@@ -39,7 +39,9 @@ abstract class RulesFileCommand extends RulesChangeCommand {
             throw CliException.noSuchFile(file);
         }
         return normalizeLineEndings(
-                readsStdin() ? BoundedFileReader.readText("stdin", System.in) : BoundedFileReader.readText(Path.of(file)));
+                readsStdin()
+                        ? BoundedFileReader.readText("stdin", System.in)
+                        : BoundedFileReader.readText(Path.of(file)));
     }
 
     final OptionalLong expectedVersion() {

@@ -19,7 +19,9 @@ public final class RulesGetCommand extends OnlineCommand {
         if (format() == OutputFormat.TABLE) {
             out().print(reply.getText()); // valid YAML has no terminal escape codes
         } else {
-            printReport(new Report().addField("version", Cell.of(reply.getVersion())).addField("text", Cell.of(reply.getText())));
+            printReport(new Report()
+                    .addField("version", Cell.of(reply.getVersion()))
+                    .addField("text", Cell.of(reply.getText())));
         }
         return ExitCode.DONE;
     }

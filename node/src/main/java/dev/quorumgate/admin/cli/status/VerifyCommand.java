@@ -48,7 +48,9 @@ public final class VerifyCommand extends OnlineCommand {
     private static Report buildReport(VerifyReply reply) {
         Report report = new Report()
                 .addField("index", Cell.of(reply.getIndex()))
-                .addField("equal", Cell.ofYesNo(reply.getEqual()).withStyle(reply.getEqual() ? CellStyle.GOOD : CellStyle.BAD));
+                .addField(
+                        "equal",
+                        Cell.ofYesNo(reply.getEqual()).withStyle(reply.getEqual() ? CellStyle.GOOD : CellStyle.BAD));
         Report.Section members = report.addSection("members")
                 .addColumn("name")
                 .addColumn("state_hash")

@@ -70,8 +70,8 @@ final class CertificateAuthority {
         X509Certificate caCert = trustedCerts.stream()
                 .filter(each -> each.getBasicConstraints() >= 0 && Credentials.isMatchingKey(each, key))
                 .findFirst()
-                .orElseThrow(() ->
-                        new IOException("'" + directory.resolve(KEY_FILE) + "' is not the key of a CA in '" + file + "'"));
+                .orElseThrow(() -> new IOException(
+                        "'" + directory.resolve(KEY_FILE) + "' is not the key of a CA in '" + file + "'"));
         return new CertificateAuthority(directory, trustedCerts, caCert, key);
     }
 
@@ -109,7 +109,8 @@ final class CertificateAuthority {
             throw new CliException(
                     ExitCode.REFUSED, "the CA expired on " + notAfter() + "; run 'quorumgate tls renew --authority'");
         }
-        return CertificateBuilder.buildLeaf(subject, subjectKey, notAfter.isBefore(notAfter()) ? notAfter : notAfter(), certificate, key);
+        return CertificateBuilder.buildLeaf(
+                subject, subjectKey, notAfter.isBefore(notAfter()) ? notAfter : notAfter(), certificate, key);
     }
 
     boolean hasSigned(X509Certificate other) {

@@ -38,7 +38,9 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/** Builds certificates. Bouncy Castle encodes them, and the JDK does the cryptography, so no security provider is added. */
+/**
+ * Builds certificates. Bouncy Castle encodes them, and the JDK does the cryptography, so no security provider is added.
+ */
 final class CertificateBuilder {
     /** How far a new certificate is backdated, so that a machine whose clock is behind also accepts it. */
     private static final Duration BACKDATING = Duration.ofHours(1);
@@ -123,7 +125,8 @@ final class CertificateBuilder {
                 .build();
     }
 
-    private static X509v3CertificateBuilder newBuilder(X500Name issuer, X500Name subject, PublicKey key, Instant notAfter) {
+    private static X509v3CertificateBuilder newBuilder(
+            X500Name issuer, X500Name subject, PublicKey key, Instant notAfter) {
         BigInteger serial = new BigInteger(127, RANDOM).add(BigInteger.ONE);
         return new JcaX509v3CertificateBuilder(
                 issuer, serial, Date.from(Instant.now().minus(BACKDATING)), Date.from(notAfter), subject, key);

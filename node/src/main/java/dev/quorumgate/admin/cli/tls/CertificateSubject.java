@@ -48,7 +48,8 @@ record CertificateSubject(CertificateRole role, String name, List<String> altern
 
     static CertificateSubject forNode(String host, List<String> extraNames) {
         requireValidHost(isHostName(host) || isIpAddress(host), host);
-        extraNames.forEach(each -> requireValidHost(isHostName(each.replaceFirst("^\\*\\.", "")) || isIpAddress(each), each));
+        extraNames.forEach(
+                each -> requireValidHost(isHostName(each.replaceFirst("^\\*\\.", "")) || isIpAddress(each), each));
         return new CertificateSubject(CertificateRole.NODE, host, List.of(host))
                 .withAlternativeNames(extraNames)
                 .withAlternativeNames(DEFAULT_NODE_NAMES);

@@ -78,7 +78,8 @@ record SubjectDirectory(String name, Path path) {
         writeCertificates(ca, ca.sign(CertificateSubject.of(name, oldCert), oldCert.getPublicKey(), notAfter));
     }
 
-    private CertificateStatus createKeyAndCertificate(CertificateAuthority ca, CertificateSubject subject, Instant notAfter)
+    private CertificateStatus createKeyAndCertificate(
+            CertificateAuthority ca, CertificateSubject subject, Instant notAfter)
             throws IOException, GeneralSecurityException {
         if (Files.exists(pemFiles().key())) {
             throw new CliException(
@@ -93,7 +94,8 @@ record SubjectDirectory(String name, Path path) {
         return CertificateStatus.CREATED;
     }
 
-    private void writeCertificates(CertificateAuthority ca, X509Certificate certificate) throws IOException, CertificateException {
+    private void writeCertificates(CertificateAuthority ca, X509Certificate certificate)
+            throws IOException, CertificateException {
         PemFileWriter.writeCertificates(pemFiles().caCerts(), ca.trustedCerts());
         PemFileWriter.writeCertificates(pemFiles().certificate(), List.of(certificate));
     }

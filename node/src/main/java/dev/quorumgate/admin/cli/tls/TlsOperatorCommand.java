@@ -20,7 +20,8 @@ public final class TlsOperatorCommand extends SigningCommand {
 
     @Override
     protected ExitCode run() throws IOException, GeneralSecurityException {
-        issueCertificates(names.stream().distinct().map(CertificateSubject::forOperator).toList());
+        issueCertificates(
+                names.stream().distinct().map(CertificateSubject::forOperator).toList());
         printMessage("next, pass the directory to each command with --tls-dir, or: export QUORUMGATE_TLS_DIR="
                 + ShellQuoting.quote(
                         directory().resolve(names.get(0)).toAbsolutePath().toString()));

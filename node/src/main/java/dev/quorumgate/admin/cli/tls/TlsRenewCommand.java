@@ -56,7 +56,8 @@ public final class TlsRenewCommand extends SigningCommand {
 
     private List<SubjectDirectory> selectSubjects() throws IOException {
         List<SubjectDirectory> subjects = SubjectDirectory.listAll(directory());
-        List<String> existingNames = subjects.stream().map(SubjectDirectory::name).toList();
+        List<String> existingNames =
+                subjects.stream().map(SubjectDirectory::name).toList();
         for (String name : names) {
             if (!existingNames.contains(name)) {
                 throw new CliException(

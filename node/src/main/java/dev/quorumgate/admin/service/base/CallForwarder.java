@@ -43,10 +43,15 @@ public final class CallForwarder {
 
     /** Runs a unary RPC on the leader. Retries on the new leader if leadership changes in the meantime. */
     public <Q, A> A callLeader(
-            MethodDescriptor<Q, A> method, Q request, CallDeadline deadline, BoundedRpcExecutor.UnaryHandler<A> localHandler)
+            MethodDescriptor<Q, A> method,
+            Q request,
+            CallDeadline deadline,
+            BoundedRpcExecutor.UnaryHandler<A> localHandler)
             throws Exception {
         return runOnLeader(
-                deadline, (leader, isLocal) -> isLocal ? localHandler.run(deadline) : forwardUnary(leader, method, request, deadline));
+                deadline,
+                (leader, isLocal) ->
+                        isLocal ? localHandler.run(deadline) : forwardUnary(leader, method, request, deadline));
     }
 
     /** Runs a server-streaming RPC on the leader, with the same retries as {@link #callLeader}. */
@@ -76,7 +81,9 @@ public final class CallForwarder {
             BoundedRpcExecutor.UnaryHandler<A> localHandler)
             throws Exception {
         Member member = requireMember(name);
-        return member.id().equals(admin.self().id()) ? localHandler.run(deadline) : forwardUnary(member, method, request, deadline);
+        return member.id().equals(admin.self().id())
+                ? localHandler.run(deadline)
+                : forwardUnary(member, method, request, deadline);
     }
 
     public boolean isSelf(String name) {
@@ -106,8 +113,8 @@ public final class CallForwarder {
             Member member, MethodDescriptor<Q, A> method, Q request, CallDeadline deadline, FlowControlledStream<A> out)
             throws MemberUnreachableException, InterruptedException {
         try {
-            Iterator<A> responses =
-                    ClientCalls.blockingServerStreamingCall(forwardingChannel(member), method, toCallOptions(deadline), request);
+            Iterator<A> responses = ClientCalls.blockingServerStreamingCall(
+                    forwardingChannel(member), method, toCallOptions(deadline), request);
             while (responses.hasNext()) {
                 out.send(responses.next());
             }

@@ -59,7 +59,8 @@ public final class GrpcErrors {
 
     public static StatusRuntimeException memberNotFound(ClusterConfiguration members, String name) {
         return notFound("there is no member '" + name + "'; the members are: "
-                + String.join(", ", members.allMembers().stream().map(Member::name).toList()));
+                + String.join(
+                        ", ", members.allMembers().stream().map(Member::name).toList()));
     }
 
     public static StatusRuntimeException invalidArgument(String message) {
@@ -117,7 +118,8 @@ public final class GrpcErrors {
             case FORBIDDEN -> buildError(Code.PERMISSION_DENIED, message, null);
             case NOT_FOUND -> notFound(message);
             case UNEXPECTED_COUNT ->
-                toGrpcError(new UnsafeOperationException(message, Optional.empty(), "review the matches again with --dry-run", false));
+                toGrpcError(new UnsafeOperationException(
+                        message, Optional.empty(), "review the matches again with --dry-run", false));
             case INCONSISTENT, NOT_ADDABLE, KEY_REUSED, STORE_LIMIT, RULE_LIMIT, GROUP_TOO_LARGE ->
                 buildError(Code.FAILED_PRECONDITION, message, null);
             case UNAVAILABLE, ABANDONED -> buildError(Code.UNAVAILABLE, message, NoQuorum.getDefaultInstance());
@@ -145,13 +147,17 @@ public final class GrpcErrors {
         if (failure instanceof NoQuorumException noQuorum) {
             NoQuorum detail = NoQuorum.newBuilder()
                     .setVoters(noQuorum.voterCount())
-                    .setAnswering(Math.max(0, noQuorum.voterCount() - noQuorum.unreachableVoters().size()))
+                    .setAnswering(Math.max(
+                            0,
+                            noQuorum.voterCount() - noQuorum.unreachableVoters().size()))
                     .addAllSilentMembers(noQuorum.unreachableVoters())
                     .build();
             return buildError(Code.UNAVAILABLE, message, detail);
         }
         return buildError(
-                Code.FAILED_PRECONDITION, message, failure instanceof UnsafeOperationException refused ? toRefusalProto(refused) : null);
+                Code.FAILED_PRECONDITION,
+                message,
+                failure instanceof UnsafeOperationException refused ? toRefusalProto(refused) : null);
     }
 
     private Refusal toRefusalProto(UnsafeOperationException refused) {

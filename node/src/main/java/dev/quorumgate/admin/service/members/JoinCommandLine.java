@@ -72,11 +72,11 @@ record JoinCommandLine(Member self, List<String> flags) {
         }
         boolean isWildcardOrLoopback = host.matches("|0\\.0\\.0\\.0|\\[::1?]|localhost|127\\..*");
         String newHost = "ITS_HOST";
-if (isSelfHost) {
-newHost = hostOf(node);
-} else if (isWildcardOrLoopback || isOnSameHost(node)) {
-newHost = host;
-}
+        if (isSelfHost) {
+            newHost = hostOf(node);
+        } else if (isWildcardOrLoopback || isOnSameHost(node)) {
+            newHost = host;
+        }
         String port = isOnSameHost(node) ? ":HTTP_PORT" : Objects.requireNonNullElse(address.group("port"), "");
         return address.group("before") + newHost + port + address.group("after");
     }

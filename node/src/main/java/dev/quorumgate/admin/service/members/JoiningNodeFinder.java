@@ -106,7 +106,8 @@ final class JoiningNodeFinder {
      * or if the node is not waiting yet. Callers resend the message once the node is waiting, because only then is its
      * heap warning known.
      */
-    MemberProgress buildWaitingProgress(MemberAddress requested, List<Member> members, QuorumChange quorum, boolean isDryRun) {
+    MemberProgress buildWaitingProgress(
+            MemberAddress requested, List<Member> members, QuorumChange quorum, boolean isDryRun) {
         Optional<JoiningNode> found = find(requested);
         return ProgressMessages.buildWaitingForNode(
                         requested, isDryRun || found.isEmpty() ? buildStartCommand(requested, members) : "", quorum)
@@ -166,7 +167,9 @@ final class JoiningNodeFinder {
         boolean isDnsName = !Member.isLoopback(node.host())
                 && AddressRange.parseIpLiteral(node.host()).isEmpty();
         return isDnsName
-                && PortCheck.findConnectError(node.raftAddress(), CONNECT_TIMEOUT).join().isPresent();
+                && PortCheck.findConnectError(node.raftAddress(), CONNECT_TIMEOUT)
+                        .join()
+                        .isPresent();
     }
 
     private String formatNotFoundMessage(MemberAddress requested, List<Member> members) {
@@ -175,8 +178,9 @@ final class JoiningNodeFinder {
                 .filter(node -> node.name().equals(requested.getName()))
                 .findFirst();
         if (sameNameNode.isPresent()) {
-            return "a node is waiting as " + sameNameNode.get().toShortString() + ", not at " + requested.getRaftAddress() + " and "
-                    + requested.getAdminAddress() + "; specify the waiting node's addresses";
+            return "a node is waiting as " + sameNameNode.get().toShortString() + ", not at "
+                    + requested.getRaftAddress() + " and " + requested.getAdminAddress()
+                    + "; specify the waiting node's addresses";
         }
         String addCommands = membership.joiningNodes().stream()
                 .map(each -> "quorumgate " + JoiningNode.buildAddOrReplaceCommand(each.node(), members))

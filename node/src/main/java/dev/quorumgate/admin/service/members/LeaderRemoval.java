@@ -20,11 +20,13 @@ final class LeaderRemoval {
      * @throws NotLeaderException after a successful transfer, so that the RPC is retried on the new leader
      */
     static void transferLeadership(
-            ClusterAdmin admin, Member removed, MembershipSafetyCheck safetyCheck, CallDeadline deadline) throws Exception {
+            ClusterAdmin admin, Member removed, MembershipSafetyCheck safetyCheck, CallDeadline deadline)
+            throws Exception {
         if (!removed.id().equals(admin.self().id())) {
             return;
         }
-        NodeId successor = safetyCheck.findNextLeader(removed)
+        NodeId successor = safetyCheck
+                .findNextLeader(removed)
                 .orElseThrow(() -> new UnsafeOperationException(
                         removed.name() + " is the leader, and no other voter can take over",
                         Optional.empty(),

@@ -30,18 +30,21 @@ record MemberReplacement(Optional<Member> oldMember, Member newMember, boolean r
         Optional<Member> old = oldMember.filter(member -> current.hasMember(member.id()));
         if (old.isEmpty()) {
             if (!isAdded) {
-return Optional.of(withNewMember(current));
-}
-return needsPromotion ? Optional.of(current.withMemberPromoted(newMember)) : Optional.empty();
+                return Optional.of(withNewMember(current));
+            }
+            return needsPromotion ? Optional.of(current.withMemberPromoted(newMember)) : Optional.empty();
         }
         if (isAdded) {
             return Optional.of(
-                    needsPromotion && isHealthy.test(old.get().id()) ? current.withMemberPromoted(newMember) : current.withoutMember(old.get()));
+                    needsPromotion && isHealthy.test(old.get().id())
+                            ? current.withMemberPromoted(newMember)
+                            : current.withoutMember(old.get()));
         }
         if (!replacesVoter) {
             return Optional.of(current.withMemberReplaced(old.get(), newMember));
         }
-        return Optional.of(mustRemoveOldMemberFirst() ? current.withoutMember(old.get()) : current.withNonVoter(newMember));
+        return Optional.of(
+                mustRemoveOldMemberFirst() ? current.withoutMember(old.get()) : current.withNonVoter(newMember));
     }
 
     /** Returns whether the old member must be removed before the new member is added, regardless of its health. */
@@ -52,7 +55,8 @@ return needsPromotion ? Optional.of(current.withMemberPromoted(newMember)) : Opt
 
     /** Returns the configuration after the last step of the replacement. */
     ClusterConfiguration finalConfiguration(ClusterConfiguration current) {
-        ClusterConfiguration otherMembers = oldMember.map(current::withoutMember).orElse(current).withoutMember(newMember);
+        ClusterConfiguration otherMembers =
+                oldMember.map(current::withoutMember).orElse(current).withoutMember(newMember);
         return current.isVoter(newMember.id()) ? otherMembers.withVoter(newMember) : withNewMember(otherMembers);
     }
 

@@ -56,18 +56,20 @@ public final class MembershipCalls {
         Member placeholder = JoiningNodeFinder.placeholderMember(requested);
         safetyCheck.requireVotersReachableFrom(placeholder);
         safetyCheck.requireResponsiveNonVoters(placeholder);
-        QuorumChange quorum =
-                safetyCheck.evaluateChange("adding " + requested.getName(), before, before.withNonVoter(placeholder), Optional.empty());
+        QuorumChange quorum = safetyCheck.evaluateChange(
+                "adding " + requested.getName(), before, before.withNonVoter(placeholder), Optional.empty());
         out.send(nodeFinder.buildWaitingProgress(requested, before.allMembers(), quorum, request.getDryRun()));
         if (request.getDryRun()) {
             return;
         }
-        JoiningNode joiningNode = nodeFinder.awaitNode(requested, request.getWaitMillis(), deadline, before.allMembers());
+        JoiningNode joiningNode =
+                nodeFinder.awaitNode(requested, request.getWaitMillis(), deadline, before.allMembers());
         if (joiningNode.previousId().isPresent()) {
             throw new UnsafeOperationException(
                     requested.getName() + " was a member at another address, and is waiting to rejoin with its data",
                     Optional.empty(),
-                    "quorumgate member replace " + joiningNode.previousId().get().name() + " " + joiningNode.node(),
+                    "quorumgate member replace "
+                            + joiningNode.previousId().get().name() + " " + joiningNode.node(),
                     false);
         }
         out.send(nodeFinder.buildWaitingProgress(requested, before.allMembers(), quorum, false));
@@ -79,7 +81,10 @@ public final class MembershipCalls {
         long index = changeRunner.run(from, to, "adding " + joiningNode.node(), joiningNode.node(), deadline, out);
         String note = nodeFinder.firstNodeJoinAdvice(admin.clusterId(), to);
         out.send(ProgressMessages.buildCompleted(
-                joiningNode.node(), index, quorum, note.isEmpty() ? quorum.voterCountHint().orElse("") : note));
+                joiningNode.node(),
+                index,
+                quorum,
+                note.isEmpty() ? quorum.voterCountHint().orElse("") : note));
     }
 
     public MembershipReply promote(PromoteMemberRequest request, CallDeadline deadline) throws Exception {
@@ -120,7 +125,8 @@ public final class MembershipCalls {
             boolean isDryRun,
             CallDeadline deadline)
             throws Exception {
-        long index = isDryRun ? from.index() : deadline.await(changeRunner.start(from, to, description, progress -> {}));
+        long index =
+                isDryRun ? from.index() : deadline.await(changeRunner.start(from, to, description, progress -> {}));
         return newReplyBuilder(index)
                 .setQuorum(QuorumMessages.toProto(quorum))
                 .setNote(quorum.voterCountHint().orElse(""))
@@ -152,7 +158,8 @@ public final class MembershipCalls {
                             + JoiningNodeFinder.placeholderMember(requested))
                     .asRuntimeException();
         }
-        out.send(ProgressMessages.buildNothingToDo(existing.get(), members, MembershipSafetyCheck.of(admin, "", deadline)));
+        out.send(ProgressMessages.buildNothingToDo(
+                existing.get(), members, MembershipSafetyCheck.of(admin, "", deadline)));
         return true;
     }
 

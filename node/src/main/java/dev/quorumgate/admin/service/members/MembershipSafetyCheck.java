@@ -57,7 +57,8 @@ final class MembershipSafetyCheck {
      * @param added the new member, if any, which counts as healthy because it catches up first
      * @throws UnsafeOperationException if the change is not safe
      */
-    QuorumChange evaluateChange(String action, ClusterConfiguration from, ClusterConfiguration to, Optional<NodeId> added)
+    QuorumChange evaluateChange(
+            String action, ClusterConfiguration from, ClusterConfiguration to, Optional<NodeId> added)
             throws UnsafeOperationException {
         Predicate<NodeId> isHealthy = id -> added.filter(id::equals).isPresent() || isHealthy(id);
         QuorumChange change = QuorumChange.of(from, to, isHealthy);
@@ -65,7 +66,10 @@ final class MembershipSafetyCheck {
         boolean isAllowed = change.evaluateRisk() == QuorumChange.Risk.SAFE || (isForced && change.canBeForced());
         if (!isAllowed) {
             throw new UnsafeOperationException(
-                    formatRefusal(action, change), Optional.of(change), suggestAlternative(from, change), change.canBeForced());
+                    formatRefusal(action, change),
+                    Optional.of(change),
+                    suggestAlternative(from, change),
+                    change.canBeForced());
         }
         return change;
     }
@@ -135,7 +139,8 @@ final class MembershipSafetyCheck {
      * @param added the new member, which counts as healthy until it is in the configuration, because it catches up
      *     first
      */
-    void requireQuorumAfterStep(ClusterConfiguration from, ClusterConfiguration to, Member added) throws UnsafeOperationException {
+    void requireQuorumAfterStep(ClusterConfiguration from, ClusterConfiguration to, Member added)
+            throws UnsafeOperationException {
         Predicate<NodeId> isHealthy = id -> isHealthy(id) || (id.equals(added.id()) && !from.hasMember(added.id()));
         requireQuorumAfterStops("a step of the replacement", from, to, isHealthy);
         QuorumChange step = QuorumChange.of(from, to, isHealthy);
@@ -172,7 +177,8 @@ final class MembershipSafetyCheck {
      */
     void requireResponsiveNonVoters(Member removed) throws UnsafeOperationException {
         for (Member nonVoter : view.configuration().nonVoters()) {
-            if (!nonVoter.id().equals(removed.id()) && view.reportOf(nonVoter.id()).isEmpty()) {
+            if (!nonVoter.id().equals(removed.id())
+                    && view.reportOf(nonVoter.id()).isEmpty()) {
                 throw new UnsafeOperationException(
                         nonVoter.name() + ", a non-voter, does not respond; no member can be added until it does",
                         Optional.empty(),
@@ -245,6 +251,8 @@ final class MembershipSafetyCheck {
      * Returns the best healthy voter to succeed the leader that is being removed, or empty if there is no candidate.
      */
     Optional<NodeId> findNextLeader(Member removed) {
-        return view.leaderCandidates(removed.id()).stream().filter(this::isHealthy).findFirst();
+        return view.leaderCandidates(removed.id()).stream()
+                .filter(this::isHealthy)
+                .findFirst();
     }
 }

@@ -53,7 +53,8 @@ final class ProgressMessages {
                 .build();
     }
 
-    static MemberProgress buildNothingToDo(Member member, ClusterConfiguration members, MembershipSafetyCheck safetyCheck) {
+    static MemberProgress buildNothingToDo(
+            Member member, ClusterConfiguration members, MembershipSafetyCheck safetyCheck) {
         return MemberProgress.newBuilder()
                 .setPhase(MemberProgress.Phase.DONE)
                 .setMember(member.toProto())

@@ -60,12 +60,16 @@ final class ReplaceCall {
         if (!hasSameName && oldMember.isPresent() && existing.isPresent()) {
             requireMidReplacement(oldMember.get(), existing.get(), before);
         }
-        boolean isHealthyMember = existing.filter(member -> safetyCheck.isHealthy(member.id())).isPresent();
-        if (isHealthyMember && (hasSameName || (oldMember.isEmpty() && !needsPromotion(existing.get(), before, safetyCheck)))) {
+        boolean isHealthyMember =
+                existing.filter(member -> safetyCheck.isHealthy(member.id())).isPresent();
+        if (isHealthyMember
+                && (hasSameName || (oldMember.isEmpty() && !needsPromotion(existing.get(), before, safetyCheck)))) {
             out.send(ProgressMessages.buildNothingToDo(existing.get(), before, safetyCheck));
             return;
         }
-        if (oldMember.isEmpty() && !isHealthyMember && !(hasSameName && (mayBeMidReplacement(before) || hasChangedAddress(requested)))) {
+        if (oldMember.isEmpty()
+                && !isHealthyMember
+                && !(hasSameName && (mayBeMidReplacement(before) || hasChangedAddress(requested)))) {
             throw GrpcErrors.memberNotFound(before, request.getLeaving());
         }
         Optional<Member> alreadyAdded = hasSameName ? Optional.empty() : existing;
@@ -82,8 +86,9 @@ final class ReplaceCall {
         if (request.getDryRun()) {
             return;
         }
-        Member newMember =
-                alreadyAdded.isPresent() ? expected : awaitJoiningNode(plan, requested, before, request.getWaitMillis(), deadline);
+        Member newMember = alreadyAdded.isPresent()
+                ? expected
+                : awaitJoiningNode(plan, requested, before, request.getWaitMillis(), deadline);
         if (alreadyAdded.isEmpty()) {
             out.send(nodeFinder.buildWaitingProgress(requested, before.allMembers(), quorum, false));
         }
@@ -92,8 +97,11 @@ final class ReplaceCall {
             requireConnection(newMember, deadline);
         }
         // The remaining steps continue if the client disconnects. A new leader runs them when the RPC is retried.
-        long index = Context.current().fork().call(() -> runRemainingSteps(resolvedPlan, request.getForceClusterId(), deadline, out));
-        out.send(ProgressMessages.buildCompleted(newMember, index, quorum, quorum.voterCountHint().orElse("")));
+        long index = Context.current()
+                .fork()
+                .call(() -> runRemainingSteps(resolvedPlan, request.getForceClusterId(), deadline, out));
+        out.send(ProgressMessages.buildCompleted(
+                newMember, index, quorum, quorum.voterCountHint().orElse("")));
     }
 
     /**
@@ -109,7 +117,8 @@ final class ReplaceCall {
      * a new address.
      */
     private boolean hasChangedAddress(MemberAddress requested) {
-        return nodeFinder.find(requested)
+        return nodeFinder
+                .find(requested)
                 .flatMap(JoiningNode::previousId)
                 .filter(old -> old.name().equals(requested.getName()))
                 .isPresent();
@@ -138,7 +147,8 @@ final class ReplaceCall {
      */
     private static void requireConnection(Member newMember, CallDeadline deadline) throws Exception {
         for (String address : List.of(newMember.raftAddress(), newMember.adminAddress())) {
-            Optional<String> problem = deadline.await(PortCheck.findConnectError(address, deadline.remainingAtMost(CONNECT_TIMEOUT)));
+            Optional<String> problem =
+                    deadline.await(PortCheck.findConnectError(address, deadline.remainingAtMost(CONNECT_TIMEOUT)));
             if (problem.isPresent()) {
                 throw new MemberUnreachableException(
                         newMember.name(),
@@ -154,7 +164,8 @@ final class ReplaceCall {
      * old member. This is a heuristic: the cluster would then be one voter short, so the promotion would increase its
      * fault tolerance.
      */
-    private static boolean needsPromotion(Member member, ClusterConfiguration current, MembershipSafetyCheck safetyCheck) {
+    private static boolean needsPromotion(
+            Member member, ClusterConfiguration current, MembershipSafetyCheck safetyCheck) {
         if (current.isVoter(member.id())) {
             return false;
         }
@@ -164,7 +175,9 @@ final class ReplaceCall {
 
     private static void requireAvailableName(
             boolean hasSameName, Optional<Member> alreadyAdded, ClusterConfiguration before, MemberAddress requested) {
-        if (!hasSameName && alreadyAdded.isEmpty() && before.findByName(requested.getName()).isPresent()) {
+        if (!hasSameName
+                && alreadyAdded.isEmpty()
+                && before.findByName(requested.getName()).isPresent()) {
             throw Status.ALREADY_EXISTS
                     .withDescription(requested.getName() + " is already a member; choose another name")
                     .asRuntimeException();
@@ -194,7 +207,8 @@ final class ReplaceCall {
                 plan.finalConfiguration(before),
                 Optional.of(newMember.id()).filter(id -> !isAdded));
         if (plan.mustRemoveOldMemberFirst()) {
-            safetyCheck.requireQuorumAfterStep(before, before.withoutMember(plan.oldMember().get()), newMember);
+            safetyCheck.requireQuorumAfterStep(
+                    before, before.withoutMember(plan.oldMember().get()), newMember);
         }
         return quorum;
     }
@@ -220,7 +234,8 @@ final class ReplaceCall {
     }
 
     /** Checks that a node with an existing member's data replaces only that member, which must be a voter. */
-    private static void requireReusableMemberData(JoiningNode joiningNode, MemberReplacement plan) throws UnsafeOperationException {
+    private static void requireReusableMemberData(JoiningNode joiningNode, MemberReplacement plan)
+            throws UnsafeOperationException {
         if (joiningNode.previousId().isEmpty() || plan.oldMember().isEmpty()) {
             return;
         }
@@ -254,8 +269,10 @@ final class ReplaceCall {
             if (plan.nextConfiguration(current, id -> true).isEmpty()) {
                 return current.index();
             }
-            MembershipSafetyCheck safetyCheck = awaitNewMemberReady(plan.newMember(), current, forceClusterId, deadline);
-            ClusterConfiguration next = plan.nextConfiguration(current, safetyCheck::isHealthy).orElse(current);
+            MembershipSafetyCheck safetyCheck =
+                    awaitNewMemberReady(plan.newMember(), current, forceClusterId, deadline);
+            ClusterConfiguration next =
+                    plan.nextConfiguration(current, safetyCheck::isHealthy).orElse(current);
             safetyCheck.requireQuorumAfterStep(current, next, plan.newMember());
             Optional<Member> oldMember = plan.oldMember().filter(old -> current.hasMember(old.id()));
             if (oldMember.isPresent()
@@ -268,7 +285,8 @@ final class ReplaceCall {
     }
 
     /** Describes a replacement and its next step, for logging. */
-    private static String describeStep(MemberReplacement plan, ClusterConfiguration current, ClusterConfiguration next) {
+    private static String describeStep(
+            MemberReplacement plan, ClusterConfiguration current, ClusterConfiguration next) {
         String newName = plan.newMember().name();
         String step = next.allMembers().size() < current.allMembers().size()
                 ? "removing the old member"
@@ -282,7 +300,8 @@ final class ReplaceCall {
      * status reports.
      */
     private MembershipSafetyCheck awaitNewMemberReady(
-            Member newMember, ClusterConfiguration current, String forceClusterId, CallDeadline deadline) throws Exception {
+            Member newMember, ClusterConfiguration current, String forceClusterId, CallDeadline deadline)
+            throws Exception {
         long waitEndNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(READY_TIMEOUT_SECONDS);
         while (true) {
             MembershipSafetyCheck safetyCheck = MembershipSafetyCheck.of(admin, forceClusterId, deadline);

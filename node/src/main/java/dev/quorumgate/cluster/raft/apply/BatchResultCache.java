@@ -51,7 +51,9 @@ public final class BatchResultCache {
         long now = System.nanoTime();
         results.put(id, OutcomeCodec.encode(outcomes));
         byAge.add(new AppliedBatch(id, now));
-        for (AppliedBatch oldest = byAge.peek(); oldest != null && now - oldest.appliedNanos > retentionNanos; oldest = byAge.peek()) {
+        for (AppliedBatch oldest = byAge.peek();
+                oldest != null && now - oldest.appliedNanos > retentionNanos;
+                oldest = byAge.peek()) {
             byAge.remove();
             results.remove(oldest.id);
         }

@@ -6,9 +6,9 @@ import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.cluster.raft.logfile.AppliedIndexFile;
 import dev.quorumgate.cluster.raft.ratis.RatisEntries;
 import dev.quorumgate.cluster.raft.snapshot.AppliedState;
-import dev.quorumgate.cluster.raft.snapshot.SnapshotStorage;
 import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshots;
 import dev.quorumgate.cluster.raft.snapshot.SnapshotScheduler;
+import dev.quorumgate.cluster.raft.snapshot.SnapshotStorage;
 import dev.quorumgate.cluster.raft.snapshot.SnapshotWriter;
 import dev.quorumgate.cluster.raft.workaround.FlushIndexCorrector;
 import dev.quorumgate.cluster.raft.workaround.VoteFile;
@@ -112,9 +112,11 @@ public final class GroupStateMachine extends BaseStateMachine {
         this.clock = clock;
         this.faults = faults;
         this.resultCache = new BatchResultCache(settings.retryPeriod());
-        this.snapshotWriter = new SnapshotWriter(clusterId, settings, snapshotStorage, () -> state, this::isLoadingSnapshot);
+        this.snapshotWriter =
+                new SnapshotWriter(clusterId, settings, snapshotStorage, () -> state, this::isLoadingSnapshot);
         this.snapshotPins = new PinnedSnapshots(DataLayout.snapshotPinsDirectory(settings.storage()), snapshotStorage);
-        this.appliedIndexFile = new AppliedIndexFile(DataLayout.raftGroupDirectory(settings.storage(), clusterId.toString()));
+        this.appliedIndexFile =
+                new AppliedIndexFile(DataLayout.raftGroupDirectory(settings.storage(), clusterId.toString()));
     }
 
     /**
@@ -168,7 +170,9 @@ public final class GroupStateMachine extends BaseStateMachine {
             return CompletableFuture.completedFuture(Message.EMPTY);
         } catch (IOException | RuntimeException | Error fault) {
             logger.error("cannot apply log entry {}", index, fault);
-            faults.report(NodeFaults.Fault.CANNOT_APPLY, "cannot apply log entry " + index + ": " + describeApplyFailure(fault));
+            faults.report(
+                    NodeFaults.Fault.CANNOT_APPLY,
+                    "cannot apply log entry " + index + ": " + describeApplyFailure(fault));
             // Throw instead of failing the future. Ratis stops the division on an exception, but only logs a failed
             // future, so the index would advance and this replica would silently diverge.
             throw new IllegalStateException("cannot apply log entry " + index, fault);

@@ -12,8 +12,8 @@ import java.util.Optional;
  * A node's Raft settings.
  *
  * @param self this node
- * @param initialMembers the members that bootstrap the cluster, including this node, or empty for a joining node. Ignored
- *     once the data directory has a Raft configuration
+ * @param initialMembers the members that bootstrap the cluster, including this node, or empty for a joining node.
+ *     Ignored once the data directory has a Raft configuration
  * @param joinState the node's membership status according to its data directory
  * @param bootstrappedEmpty true if the node bootstrapped its cluster alone and without data, which enables the
  *     {@link ForeignMembership} check

@@ -57,14 +57,16 @@ public final class LogCheck {
         validateLog(OfflineRaftStorage.of(storage, clusterId), storage, self);
     }
 
-    private static OfflineLog.ScanResult validateLog(OfflineRaftStorage raft, Path storage, NodeId self) throws IOException {
+    private static OfflineLog.ScanResult validateLog(OfflineRaftStorage raft, Path storage, NodeId self)
+            throws IOException {
         OfflineLog.ScanResult scan = raft.openLog().scan();
         if (scan.corruption().isPresent()) {
             throw corruptLogException(storage, scan.corruption().get());
         }
         long storedIndex = Math.max(scan.lastIntact().index(), newestSnapshotIndex(raft));
         if (storedIndex < raft.knownAppliedIndex(self)) {
-            throw corruptLogException(storage, OfflineRaftStorage.missingTailMessage(storedIndex, raft.knownAppliedIndex(self)));
+            throw corruptLogException(
+                    storage, OfflineRaftStorage.missingTailMessage(storedIndex, raft.knownAppliedIndex(self)));
         }
         return scan;
     }

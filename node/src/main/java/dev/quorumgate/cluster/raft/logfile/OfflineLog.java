@@ -39,7 +39,8 @@ public final class OfflineLog {
      * @param lastIntact the position of the last intact entry
      * @param corruption a description of the corruption that stopped the scan, if any
      * @param tornWrite the partially written entry after the last intact entry, if any
-     * @param misnamedSegment the last segment, if it ends at the last intact entry but its file name claims a later index
+     * @param misnamedSegment the last segment, if it ends at the last intact entry but its file name claims a later
+     *     index
      * @param largestEntryBytes the size of the largest entry
      */
     record ScanResult(
@@ -94,17 +95,20 @@ public final class OfflineLog {
      * @throws IOException if an entry has a newer format, the visitor fails, or a file is unreadable
      */
     public Optional<String> read(LogPosition startAfter, EntryVisitor visitor) throws IOException {
-        List<LogSegmentFile> laterSegments =
-                segments.stream().filter(each -> each.lastIndex() > startAfter.index()).toList();
+        List<LogSegmentFile> laterSegments = segments.stream()
+                .filter(each -> each.lastIndex() > startAfter.index())
+                .toList();
         if (!laterSegments.isEmpty() && laterSegments.get(0).firstIndex() > startAfter.index() + 1) {
             return Optional.of(missingEntryMessage(startAfter.index() + 1, laterSegments.get(0)));
         }
-        LogScanner scanner = new LogScanner(startAfter, (segment, entry) -> dispatchEntry(entry.position(), segment.parse(entry), visitor));
+        LogScanner scanner = new LogScanner(
+                startAfter, (segment, entry) -> dispatchEntry(entry.position(), segment.parse(entry), visitor));
         scanner.readAll(laterSegments);
         return scanner.toResult().corruption();
     }
 
-    private static void dispatchEntry(LogPosition position, LogEntryProto entry, EntryVisitor visitor) throws IOException {
+    private static void dispatchEntry(LogPosition position, LogEntryProto entry, EntryVisitor visitor)
+            throws IOException {
         switch (entry.getLogEntryBodyCase()) {
             case STATEMACHINELOGENTRY -> visitor.onBatch(position, PartiallyDecodedEntry.of(entry));
             case CONFIGURATIONENTRY -> visitor.onConfiguration(position, OfflineRaftStorage.toConfiguration(entry));
@@ -150,8 +154,8 @@ public final class OfflineLog {
                 if (tornWrite.isPresent() || segment.firstIndex() > lastIntact.index() + 1) {
                     corruption = Optional.of(missingEntryMessage(lastIntact.index() + 1, segment));
                 } else if (segment.firstIndex() <= lastIntact.index()) {
-                    corruption = Optional.of("log segment '" + segment.path() + "' starts with entry " + segment.firstIndex()
-                            + ", which another segment has as well");
+                    corruption = Optional.of("log segment '" + segment.path() + "' starts with entry "
+                            + segment.firstIndex() + ", which another segment has as well");
                 } else {
                     readSegment(segment, segment.equals(segments.get(segments.size() - 1)));
                 }
@@ -171,16 +175,22 @@ public final class OfflineLog {
                 return;
             }
             int offset = LogSegmentBuffer.headerBytes();
-            while (corruption.isEmpty() && lastIntact.index() < segment.lastIndex() && !bytes.isAllZeros(offset, bytes.size())) {
+            while (corruption.isEmpty()
+                    && lastIntact.index() < segment.lastIndex()
+                    && !bytes.isAllZeros(offset, bytes.size())) {
                 Optional<LogSegmentBuffer.Entry> entry = readEntry(offset);
                 if (entry.isPresent()) {
                     processEntry(segment, offset, entry.get());
                     offset = entry.get().nextFrameOffset();
                 } else if (segment.isOpen() && TornEntryDetector.isTornEntry(bytes, offset)) {
-                    tornWrite = Optional.of(new TornWrite(segment.path(), lastIntact.index() + 1, offset, bytes.dataEndOffset() - offset));
+                    tornWrite = Optional.of(new TornWrite(
+                            segment.path(), lastIntact.index() + 1, offset, bytes.dataEndOffset() - offset));
                     return;
                 } else {
-                    recordCorruption(segment, offset, "entry " + (lastIntact.index() + 1) + " does not match its length and checksum");
+                    recordCorruption(
+                            segment,
+                            offset,
+                            "entry " + (lastIntact.index() + 1) + " does not match its length and checksum");
                 }
             }
             if (corruption.isEmpty() && !segment.isOpen() && lastIntact.index() < segment.lastIndex()) {
@@ -204,10 +214,10 @@ public final class OfflineLog {
                 return entry;
             }
             Optional<LogSegmentBuffer.Entry> later = bytes.findEntryAfter(offset)
-                    .filter(each ->
-                            each.position().index() > lastIntact.index() && each.position().index() <= startAfter.index() + 1);
-            later.ifPresent(
-                    each -> lastIntact = new LogPosition(lastIntact.term(), each.position().index() - 1));
+                    .filter(each -> each.position().index() > lastIntact.index()
+                            && each.position().index() <= startAfter.index() + 1);
+            later.ifPresent(each -> lastIntact =
+                    new LogPosition(lastIntact.term(), each.position().index() - 1));
             return later;
         }
 
@@ -228,13 +238,14 @@ public final class OfflineLog {
                 recordCorruption(
                         segment,
                         offset,
-                        "found entry " + position.index() + " where entry " + (lastIntact.index() + 1) + " was expected");
+                        "found entry " + position.index() + " where entry " + (lastIntact.index() + 1)
+                                + " was expected");
             } else if (position.term() < previousTerm) {
                 recordCorruption(
                         segment,
                         offset,
-                        "entry " + position.index() + " has term " + position.term() + ", but the previous entry has term "
-                                + previousTerm);
+                        "entry " + position.index() + " has term " + position.term()
+                                + ", but the previous entry has term " + previousTerm);
             } else {
                 lastIntact = position;
                 largestEntryBytes = Math.max(largestEntryBytes, entry.endOffset() - entry.startOffset());
@@ -245,7 +256,8 @@ public final class OfflineLog {
         }
 
         private void recordCorruption(LogSegmentFile segment, int offset, String detail) {
-            corruption = Optional.of("log segment '" + segment.path() + "' is damaged at byte " + offset + ": " + detail);
+            corruption =
+                    Optional.of("log segment '" + segment.path() + "' is damaged at byte " + offset + ": " + detail);
         }
     }
 }

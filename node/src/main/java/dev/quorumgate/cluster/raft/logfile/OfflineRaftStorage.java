@@ -32,7 +32,8 @@ public final class OfflineRaftStorage {
 
     /** Returns the Raft storage of the given cluster within a data directory. The files need not exist. */
     public static OfflineRaftStorage of(Path storage, String clusterId) {
-        return new OfflineRaftStorage(DataLayout.raftGroupDirectory(storage, clusterId), DataLayout.liveStoreDirectory(storage));
+        return new OfflineRaftStorage(
+                DataLayout.raftGroupDirectory(storage, clusterId), DataLayout.liveStoreDirectory(storage));
     }
 
     /**
@@ -77,12 +78,15 @@ public final class OfflineRaftStorage {
         long snapshotIndex = newestSnapshotPosition().index();
         return openLog().scan().lastIntact().index() < snapshotIndex
                 ? Optional.empty()
-                : openLog().findLastConfiguration(Math.max(snapshotIndex, new AppliedIndexFile(groupDirectory).readIndex()));
+                : openLog()
+                        .findLastConfiguration(
+                                Math.max(snapshotIndex, new AppliedIndexFile(groupDirectory).readIndex()));
     }
 
     /** Returns the term of the last entry in the log or in a snapshot. */
     public long lastTerm() throws IOException {
-        return Math.max(openLog().scan().lastIntact().term(), newestSnapshotPosition().term());
+        return Math.max(
+                openLog().scan().lastIntact().term(), newestSnapshotPosition().term());
     }
 
     private LogPosition newestSnapshotPosition() throws IOException {
@@ -102,7 +106,10 @@ public final class OfflineRaftStorage {
     private long singleMemberConfigIndex(NodeId self) throws IOException {
         return appliedConfiguration()
                 .filter(members -> members.formerVoters().isEmpty()
-                        && members.allMembers().stream().map(Member::id).toList().equals(List.of(self)))
+                        && members.allMembers().stream()
+                                .map(Member::id)
+                                .toList()
+                                .equals(List.of(self)))
                 .map(ClusterConfiguration::index)
                 .orElse(-1L);
     }
@@ -130,7 +137,10 @@ public final class OfflineRaftStorage {
         List<RaftPeer> formerVoters =
                 ProtoUtils.toRaftPeers(entry.getConfigurationEntry().getOldPeersList());
         return new ClusterConfiguration(
-                entry.getIndex(), RatisPeers.toMembers(voters), RatisPeers.toMembers(nonVoters), RatisPeers.toMembers(formerVoters));
+                entry.getIndex(),
+                RatisPeers.toMembers(voters),
+                RatisPeers.toMembers(nonVoters),
+                RatisPeers.toMembers(formerVoters));
     }
 
     private Path logDirectory() {

@@ -77,7 +77,8 @@ public final class RaftDirectory {
     }
 
     private boolean hasConfiguration() throws IOException {
-        return raftStorage.appliedConfiguration()
+        return raftStorage
+                .appliedConfiguration()
                 .filter(members -> members.index() >= 0)
                 .isPresent();
     }

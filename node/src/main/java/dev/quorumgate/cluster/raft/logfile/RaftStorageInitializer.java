@@ -49,9 +49,10 @@ public final class RaftStorageInitializer {
         Files.createDirectories(groupDirectory);
         formatStorage(groupDirectory, term);
         new AppliedIndexFile(groupDirectory).allowEmptyLog();
-        writeConfiguration(DataLayout.logDirectory(groupDirectory).resolve(StoredConfiguration.FILE_NAME), members, term, index);
-        Path target =
-                SnapshotDirectory.of(DataLayout.snapshotsDirectory(groupDirectory), term, index).path();
+        writeConfiguration(
+                DataLayout.logDirectory(groupDirectory).resolve(StoredConfiguration.FILE_NAME), members, term, index);
+        Path target = SnapshotDirectory.of(DataLayout.snapshotsDirectory(groupDirectory), term, index)
+                .path();
         snapshot.writeTo(target);
         syncDirectories(storage, groupDirectory);
     }

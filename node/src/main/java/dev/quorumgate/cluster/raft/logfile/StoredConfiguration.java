@@ -39,7 +39,9 @@ public final class StoredConfiguration {
     /** Returns the membership stored in a Raft group directory, or empty if no intact configuration file exists. */
     static Optional<ClusterConfiguration> read(Path groupDirectory) throws IOException {
         Path logDirectory = DataLayout.logDirectory(groupDirectory);
-        return newerEntry(readEntry(logDirectory.resolve(FILE_NAME)), readEntry(logDirectory.resolve(ConfigurationCopy.FILE_NAME)))
+        return newerEntry(
+                        readEntry(logDirectory.resolve(FILE_NAME)),
+                        readEntry(logDirectory.resolve(ConfigurationCopy.FILE_NAME)))
                 .map(OfflineRaftStorage::toConfiguration);
     }
 
@@ -95,7 +97,9 @@ public final class StoredConfiguration {
         }
         try {
             LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
-            return OfflineRaftStorage.toConfiguration(entry).allMembers().isEmpty() ? Optional.empty() : Optional.of(entry);
+            return OfflineRaftStorage.toConfiguration(entry).allMembers().isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(entry);
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return Optional.empty();
         }

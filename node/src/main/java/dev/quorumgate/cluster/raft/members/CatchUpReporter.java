@@ -67,7 +67,8 @@ final class CatchUpReporter {
      * change would never complete.
      */
     private void appendIfStalled(ChangeProgress progress) {
-        boolean isStalled = progress.phase() == ChangeProgress.Phase.CATCHING_UP && progress.memberIndex() == previousMatchIndex;
+        boolean isStalled =
+                progress.phase() == ChangeProgress.Phase.CATCHING_UP && progress.memberIndex() == previousMatchIndex;
         stalledReports = isStalled ? stalledReports + 1 : 0;
         previousMatchIndex = progress.memberIndex();
         if (newMember.isPresent() && stalledReports >= STALLED_REPORTS_MAX) {

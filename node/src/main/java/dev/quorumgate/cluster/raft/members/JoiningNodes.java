@@ -44,8 +44,9 @@ public final class JoiningNodes {
      */
     public synchronized JoinReply handleJoinRequest(JoinRequest request) {
         if (!request.getClusterId().isEmpty() && !request.getClusterId().equals(clusterId)) {
-            return buildRefusal("its data directory belongs to cluster " + request.getClusterId() + ", and this is cluster "
-                    + clusterId + "; give it an empty --storage.path, or correct --cluster.join");
+            return buildRefusal(
+                    "its data directory belongs to cluster " + request.getClusterId() + ", and this is cluster "
+                            + clusterId + "; give it an empty --storage.path, or correct --cluster.join");
         }
         ClusterConfiguration configuration = members.get();
         Member node = Member.fromProto(request.getNode());
@@ -69,7 +70,9 @@ public final class JoiningNodes {
         return JoinReply.newBuilder()
                 .setWaiting(JoinReply.Waiting.newBuilder()
                         .setClusterId(clusterId)
-                        .addAllMembers(configuration.allMembers().stream().map(Member::toProto).toList())
+                        .addAllMembers(configuration.allMembers().stream()
+                                .map(Member::toProto)
+                                .toList())
                         .setNextStep(buildAddCommand(node, previousId, configuration)))
                 .build();
     }
@@ -82,9 +85,11 @@ public final class JoiningNodes {
      * Returns the CLI command that adds a joining node. If the replacement of a moved node was interrupted, its old ID
      * may already have been removed.
      */
-    private static String buildAddCommand(Member node, Optional<NodeId> previousId, ClusterConfiguration configuration) {
-        String command =
-                "quorumgate " + JoiningNode.buildAddOrReplaceCommand(node, previousId.isPresent() ? List.of(node) : configuration.allMembers());
+    private static String buildAddCommand(
+            Member node, Optional<NodeId> previousId, ClusterConfiguration configuration) {
+        String command = "quorumgate "
+                + JoiningNode.buildAddOrReplaceCommand(
+                        node, previousId.isPresent() ? List.of(node) : configuration.allMembers());
         boolean isNameTaken = previousId.isEmpty()
                 && configuration.allMembers().stream()
                         .anyMatch(member -> member.name().equals(node.name())

@@ -62,13 +62,14 @@ public final class LeadershipTransfer implements AutoCloseable {
     /**
      * Starts a new Raft term, under another leader if possible. Failures are logged.
      *
-     * @param isMembershipChanging true if a membership change is in progress, during which Ratis rejects a transfer to a specific
-     *     member
+     * @param isMembershipChanging true if a membership change is in progress, during which Ratis rejects a transfer to
+     *     a specific member
      */
     public void startNewTerm(boolean isMembershipChanging) {
         boolean mustStepDown = isMembershipChanging || division.voters().size() == 1;
         Futures.whenDone(
-                mustStepDown ? stepDown(NEW_TERM_TIMEOUT) : transferToBestCandidate(NEW_TERM_TIMEOUT), (leader, failure) -> {
+                mustStepDown ? stepDown(NEW_TERM_TIMEOUT) : transferToBestCandidate(NEW_TERM_TIMEOUT),
+                (leader, failure) -> {
                     if (failure != null) {
                         logger.warn("cannot transfer leadership: {}", failure.getMessage());
                     }
@@ -102,7 +103,10 @@ public final class LeadershipTransfer implements AutoCloseable {
             }
             try {
                 Member leader = transfer(candidate, SHUTDOWN_TIMEOUT)
-                        .get(SHUTDOWN_TIMEOUT.toMillis() * 2 + votingPeriod.duration().toMillis(), TimeUnit.MILLISECONDS);
+                        .get(
+                                SHUTDOWN_TIMEOUT.toMillis() * 2
+                                        + votingPeriod.duration().toMillis(),
+                                TimeUnit.MILLISECONDS);
                 logger.info("transferred leadership to {}", leader.name());
             } catch (ExecutionException | TimeoutException e) {
                 logger.info("cannot transfer leadership to {}: {}", candidate.name(), e.getMessage());

@@ -78,10 +78,15 @@ public final class RatisMembership implements AutoCloseable {
 
     /** Returns the ID of the member that the current membership change adds, if any. */
     public Optional<NodeId> memberBeingAdded() {
-        return Optional.ofNullable(currentChange.get()).flatMap(Change::newMember).map(Member::id);
+        return Optional.ofNullable(currentChange.get())
+                .flatMap(Change::newMember)
+                .map(Member::id);
     }
 
-    /** Changes the cluster membership, as specified by {@link dev.quorumgate.cluster.model.Membership#changeConfiguration}. */
+    /**
+     * Changes the cluster membership, as specified by
+     * {@link dev.quorumgate.cluster.model.Membership#changeConfiguration}.
+     */
     public CompletableFuture<Long> change(
             ClusterConfiguration from, ClusterConfiguration to, String reason, Consumer<ChangeProgress> progress) {
         if (!division.isReadyLeader()) {
@@ -95,8 +100,8 @@ public final class RatisMembership implements AutoCloseable {
         Optional<Member> newMember = findAddedMember(from, to);
         Change conflictingChange = currentChange.compareAndExchange(null, new Change(reason, newMember));
         if (conflictingChange != null) {
-            return CompletableFuture.failedFuture(
-                    new ChangeInProgressException("another membership change is in progress: " + conflictingChange.reason));
+            return CompletableFuture.failedFuture(new ChangeInProgressException(
+                    "another membership change is in progress: " + conflictingChange.reason));
         }
         logger.info("changing the members: {}", reason);
         CompletableFuture<Long> result = submitChange(from, to);
@@ -123,7 +128,8 @@ public final class RatisMembership implements AutoCloseable {
             return CompletableFuture.failedFuture(new ChangeInProgressException(
                     "the membership has changed in the meantime; check it and try again"));
         }
-        if (to.allMembers().stream().map(Member::name).distinct().count() < to.allMembers().size()) {
+        if (to.allMembers().stream().map(Member::name).distinct().count()
+                < to.allMembers().size()) {
             // Ratis checks this too late: it would keep the change in progress forever.
             return CompletableFuture.failedFuture(new NodeException("two members would have the same name"));
         }
@@ -190,15 +196,16 @@ public final class RatisMembership implements AutoCloseable {
         Futures.whenDone(
                 link.notifyRemoved(removed, index, division.self().name(), NOTIFY_TIMEOUT), (done, failure) -> {
                     if (failure != null && attemptsLeft > 1) {
-                        executor.schedule(NOTIFY_TIMEOUT.toMillis(), () -> notifyRemoved(removed, index, attemptsLeft - 1));
+                        executor.schedule(
+                                NOTIFY_TIMEOUT.toMillis(), () -> notifyRemoved(removed, index, attemptsLeft - 1));
                     }
                 });
     }
 
     private static Optional<Member> findAddedMember(ClusterConfiguration from, ClusterConfiguration to) {
         return to.allMembers().stream()
-                .filter(member ->
-                        from.allMembers().stream().noneMatch(existing -> existing.id().equals(member.id())))
+                .filter(member -> from.allMembers().stream()
+                        .noneMatch(existing -> existing.id().equals(member.id())))
                 .findFirst();
     }
 

@@ -146,7 +146,8 @@ public final class RemovalDetector implements NodeFaults {
             return;
         }
         RatisDivision currentDivision = division.get();
-        String nameClause = currentDivision == null ? "" : ", " + currentDivision.self().name() + ",";
+        String nameClause =
+                currentDivision == null ? "" : ", " + currentDivision.self().name() + ",";
         faults.report(
                 Fault.REMOVED,
                 "this node" + nameClause + " was removed from cluster " + clusterId + " at log index " + index

@@ -204,7 +204,10 @@ public final class RatisDivision implements Leadership, LeaderLog {
     /** Returns whether a committed configuration includes this node and no membership change is in progress. */
     public boolean isMember() {
         ClusterConfiguration members = members();
-        return isConfigurationStable() && members.index() >= 0 && members.index() <= commitIndex() && members.hasMember(self());
+        return isConfigurationStable()
+                && members.index() >= 0
+                && members.index() <= commitIndex()
+                && members.hasMember(self());
     }
 
     /**
@@ -253,7 +256,8 @@ public final class RatisDivision implements Leadership, LeaderLog {
         if (!isReadyLeader()) {
             return List.of();
         }
-        List<ServerRpcProto> members = divisionInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
+        List<ServerRpcProto> members =
+                divisionInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
         long[] matchIndexes = divisionInfo().getFollowerMatchIndices();
         if (members.size() != matchIndexes.length) {
             return List.of(); // the membership is changing; otherwise both lists have the same order

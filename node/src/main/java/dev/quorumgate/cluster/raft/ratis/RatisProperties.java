@@ -132,7 +132,8 @@ public final class RatisProperties {
         // solution for slow networks.
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(properties, SizeInBytes.valueOf(MEBIBYTE / 16));
         GrpcConfigKeys.Server.setInstallSnapshotRequestTimeout(properties, durationOfMillis(1_000));
-        // A briefly absent member catches up from the log, without a snapshot. SnapshotScheduler bounds the retained log
+        // A briefly absent member catches up from the log, without a snapshot. SnapshotScheduler bounds the retained
+        // log
         // by snapshots, and thus by bytes. Ratis would count entries, which may be megabytes each.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, false);
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, 0);

@@ -52,13 +52,16 @@ public final class RatisTls {
 
     /** Enables mutual TLS for incoming connections. Unlike the Ratis default, this setup logs failed handshakes. */
     public void configureServer(NettyServerBuilder builder) {
-        builder.protocolNegotiator(new LoggingTlsNegotiator(InternalProtocolNegotiators.serverTls(buildServerContext())));
+        builder.protocolNegotiator(
+                new LoggingTlsNegotiator(InternalProtocolNegotiators.serverTls(buildServerContext())));
     }
 
     private SslContext buildServerContext() {
         try {
             return GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keyManager()), SslProvider.JDK)
-                    .ciphers(CipherOrder.sortFastestFirst(Http2SecurityUtil.CIPHERS), SupportedCipherSuiteFilter.INSTANCE)
+                    .ciphers(
+                            CipherOrder.sortFastestFirst(Http2SecurityUtil.CIPHERS),
+                            SupportedCipherSuiteFilter.INSTANCE)
                     .trustManager(tls.trustManager())
                     .clientAuth(ClientAuth.REQUIRE)
                     .build();

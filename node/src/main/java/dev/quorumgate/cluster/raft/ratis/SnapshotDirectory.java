@@ -23,7 +23,8 @@ public record SnapshotDirectory(Path path, LogPosition position) {
 
     /** Returns the directory for the snapshot with the given term and index, under the snapshot root directory. */
     public static SnapshotDirectory of(Path snapshotRoot, long term, long index) {
-        return new SnapshotDirectory(snapshotRoot.resolve("snapshot." + term + "_" + index), new LogPosition(term, index));
+        return new SnapshotDirectory(
+                snapshotRoot.resolve("snapshot." + term + "_" + index), new LogPosition(term, index));
     }
 
     /** Returns the snapshots in a directory, newest first. */

@@ -48,8 +48,8 @@ public final class LeaderLocator implements AutoCloseable {
      */
     public CompletableFuture<Leader> find(Duration timeout) {
         Duration probeTimeout = probeTimeout(timeout);
-        Search search =
-                new Search(System.nanoTime() + timeout.minus(probeTimeout).toNanos(), probeTimeout, new CompletableFuture<>());
+        Search search = new Search(
+                System.nanoTime() + timeout.minus(probeTimeout).toNanos(), probeTimeout, new CompletableFuture<>());
         requestReadIndex(search);
         return search.result;
     }
@@ -88,7 +88,8 @@ public final class LeaderLocator implements AutoCloseable {
     }
 
     private void retryOrFail(Search search, ReadIndexResult.Unconfirmed lastResult) {
-        if (search.deadlineNanos - System.nanoTime() <= 0 || !executor.schedule(RETRY_DELAY_MILLIS, () -> requestReadIndex(search))) {
+        if (search.deadlineNanos - System.nanoTime() <= 0
+                || !executor.schedule(RETRY_DELAY_MILLIS, () -> requestReadIndex(search))) {
             failWithNoQuorum(search, lastResult);
         }
     }

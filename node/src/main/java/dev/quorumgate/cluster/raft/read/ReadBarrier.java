@@ -61,7 +61,8 @@ public final class ReadBarrier implements StateReader, AutoCloseable {
 
     @Override
     public Optional<Duration> timeSinceConfirmedRead() {
-        return Optional.ofNullable(lastConfirmedReadNanos.get()).map(startNanos -> Duration.ofNanos(System.nanoTime() - startNanos));
+        return Optional.ofNullable(lastConfirmedReadNanos.get())
+                .map(startNanos -> Duration.ofNanos(System.nanoTime() - startNanos));
     }
 
     @Override
@@ -87,7 +88,8 @@ public final class ReadBarrier implements StateReader, AutoCloseable {
 
     private void completeWhenApplied(long index, long startNanos, CompletableFuture<StateView> result) {
         // Time out no later than a leader search, so that a client with the same timeout still gets the reason.
-        Duration remaining = timeout.minus(LeaderLocator.probeTimeout(timeout)).minusNanos(System.nanoTime() - startNanos);
+        Duration remaining =
+                timeout.minus(LeaderLocator.probeTimeout(timeout)).minusNanos(System.nanoTime() - startNanos);
         Futures.whenDone(whenApplied(index, remaining), (isReached, failure) -> {
             StateView current = view.get();
             if (current.position().appliedIndex() >= index) {

@@ -105,7 +105,8 @@ public final class ReadIndexRounds {
         long index = leadership.commitIndex();
         return round.pollVoters(link, timeout).thenApply(confirmed -> {
             if (!confirmed) {
-                return new ReadIndexResult.Unconfirmed("a majority did not confirm the leader", round.unreachableMembers());
+                return new ReadIndexResult.Unconfirmed(
+                        "a majority did not confirm the leader", round.unreachableMembers());
             }
             return leadership.isReadyLeader() && leadership.term() == round.term
                     ? new ReadIndexResult.Confirmed(index)
@@ -193,7 +194,8 @@ public final class ReadIndexRounds {
 
         @GuardedBy("this")
         private boolean isQuorumImpossible(List<Member> voterSet) {
-            return !voterSet.isEmpty() && voterSet.size() - countVotersIn(voterSet, unreachableVoters) <= voterSet.size() / 2;
+            return !voterSet.isEmpty()
+                    && voterSet.size() - countVotersIn(voterSet, unreachableVoters) <= voterSet.size() / 2;
         }
 
         private static long countVotersIn(List<Member> voterSet, Set<NodeId> ids) {

@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The directory in which Ratis collects snapshots from the leader, with a subdirectory for each transfer. Thread-safe. */
+/**
+ * The directory in which Ratis collects snapshots from the leader, with a subdirectory for each transfer. Thread-safe.
+ */
 public final class IncomingSnapshots {
     private final Path directory;
 

@@ -54,7 +54,8 @@ public final class OutgoingSnapshotCheck {
             }
             logger.warn("cannot verify the snapshot that another member needs: {}", message);
         } finally {
-            nextCheckNanos = startNanos + Math.max(INTERVAL_NANOS_MIN, INTERVAL_FACTOR * (System.nanoTime() - startNanos));
+            nextCheckNanos =
+                    startNanos + Math.max(INTERVAL_NANOS_MIN, INTERVAL_FACTOR * (System.nanoTime() - startNanos));
         }
         return Optional.empty();
     }

@@ -112,11 +112,12 @@ public final class SnapshotScheduler implements AutoCloseable {
     }
 
     /**
-     * Takes a snapshot like {@link #takeSnapshot}, and then purges the log up to the snapshot, even if a member still needs
-     * those entries.
+     * Takes a snapshot like {@link #takeSnapshot}, and then purges the log up to the snapshot, even if a member still
+     * needs those entries.
      */
     public CompletableFuture<Long> compactLog(Duration timeout) {
-        return takeSnapshot(timeout).thenCompose(index -> division.purgeLog(index).thenApply(purged -> index));
+        return takeSnapshot(timeout)
+                .thenCompose(index -> division.purgeLog(index).thenApply(purged -> index));
     }
 
     private void purgeLog(long index) {

@@ -100,8 +100,9 @@ public final class SnapshotStorage implements StateMachineStorage {
         } else {
             setNewestSnapshot(snapshots.get(0));
         }
-        previousIndex =
-                snapshots.size() < 2 ? RaftLog.INVALID_LOG_INDEX : snapshots.get(1).position().index();
+        previousIndex = snapshots.size() < 2
+                ? RaftLog.INVALID_LOG_INDEX
+                : snapshots.get(1).position().index();
     }
 
     private void setNewestSnapshot(SnapshotDirectory snapshot) throws IOException {
@@ -247,7 +248,8 @@ public final class SnapshotStorage implements StateMachineStorage {
     synchronized void deleteOldSnapshots() throws IOException {
         List<SnapshotDirectory> snapshots = SnapshotDirectory.list(directory());
         lastSentNanos.keySet().removeIf(snapshot -> !isBeingSent(snapshot));
-        for (SnapshotDirectory oldSnapshot : snapshots.subList(Math.min(RETAINED_SNAPSHOTS, snapshots.size()), snapshots.size())) {
+        for (SnapshotDirectory oldSnapshot :
+                snapshots.subList(Math.min(RETAINED_SNAPSHOTS, snapshots.size()), snapshots.size())) {
             if (!isBeingSent(oldSnapshot.termIndex())) {
                 WorkingCopy.deleteRecursively(oldSnapshot.path());
             }
@@ -281,8 +283,9 @@ public final class SnapshotStorage implements StateMachineStorage {
     }
 
     private SnapshotInfo toSnapshotInfo(SnapshotDirectory snapshot) throws IOException {
-        List<FileInfo> files =
-                snapshot.listFiles().stream().map(path -> new FileInfo(path, null)).toList();
+        List<FileInfo> files = snapshot.listFiles().stream()
+                .map(path -> new FileInfo(path, null))
+                .toList();
         return new FileListSnapshotInfo(files, snapshot.termIndex()) {
             /**
              * Returns the snapshot's files, and records that the snapshot is being sent. Ratis calls this method before

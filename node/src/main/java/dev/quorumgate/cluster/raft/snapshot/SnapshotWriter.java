@@ -35,7 +35,8 @@ public final class SnapshotWriter {
      * The store lag, in log bytes, that triggers an early store update. Replaced groups stay on the heap until the
      * update, and large groups may occupy twice their log size.
      */
-    private static final long STORE_LAG_BYTES_MAX = HeapBudgets.ofThisProcess().budgetOf(HeapBudgets.Component.STORE_LAG);
+    private static final long STORE_LAG_BYTES_MAX =
+            HeapBudgets.ofThisProcess().budgetOf(HeapBudgets.Component.STORE_LAG);
 
     /** The store lag, in log bytes, above which the apply thread blocks and pushes wait. */
     private static final long BLOCKING_LAG_BYTES = 2 * STORE_LAG_BYTES_MAX;
@@ -58,8 +59,8 @@ public final class SnapshotWriter {
     /**
      * Creates the writer.
      *
-     * @param isInstallingSnapshot true while Ratis is installing a snapshot from the leader, which replaces the snapshot root
-     *     directory
+     * @param isInstallingSnapshot true while Ratis is installing a snapshot from the leader, which replaces the
+     *     snapshot root directory
      */
     public SnapshotWriter(
             UUID clusterId,

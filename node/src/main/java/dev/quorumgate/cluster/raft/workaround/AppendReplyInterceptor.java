@@ -85,7 +85,8 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
             @Override
             @SuppressWarnings("unchecked") // converts one AppendEntriesRequestProto into another
             public void onMessage(Q original) {
-                Q message = original instanceof AppendEntriesRequestProto request ? (Q) capCommitIndex(request) : original;
+                Q message =
+                        original instanceof AppendEntriesRequestProto request ? (Q) capCommitIndex(request) : original;
                 if (message instanceof AppendEntriesRequestProto request && request.getEntriesCount() > 0) {
                     lastEntriesNanos.set(System.nanoTime());
                     responses.recordRequest(request);
@@ -105,7 +106,8 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
             return request;
         }
         int count = request.getEntriesCount();
-        long lastMatchedIndex = count == 0 ? NO_INDEX : request.getEntries(count - 1).getIndex();
+        long lastMatchedIndex =
+                count == 0 ? NO_INDEX : request.getEntries(count - 1).getIndex();
         return request.toBuilder()
                 .setLeaderCommit(Math.min(request.getLeaderCommit(), lastMatchedIndex))
                 .build();
@@ -252,7 +254,9 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
                 boolean isReceivingEntries = System.nanoTime() - lastEntriesNanos.get() < RECENT_ENTRIES_NANOS;
                 return isReceivingEntries ? toSuccessReply(reply, NO_INDEX) : reply;
             }
-            return reply.getResult() == AppendResult.SUCCESS && previousIndex != null && previousIndex <= log.flushIndex()
+            return reply.getResult() == AppendResult.SUCCESS
+                            && previousIndex != null
+                            && previousIndex <= log.flushIndex()
                     ? toSuccessReply(reply, previousIndex)
                     : reply;
         }

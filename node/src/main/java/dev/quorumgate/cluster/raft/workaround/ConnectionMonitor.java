@@ -88,8 +88,8 @@ public final class ConnectionMonitor {
     /** Probes the unresponsive members whose next probe is due. Must run on the monitor's executor. */
     public void check() {
         Map<Member, Boolean> contactLost = contactLostByPeer.get();
-contactLost.forEach(this::checkMember);
-Set<NodeId> members = contactLost.keySet().stream().map(Member::id).collect(Collectors.toSet());
+        contactLost.forEach(this::checkMember);
+        Set<NodeId> members = contactLost.keySet().stream().map(Member::id).collect(Collectors.toSet());
         probeStates.keySet().retainAll(members);
     }
 
@@ -114,7 +114,8 @@ Set<NodeId> members = contactLost.keySet().stream().map(Member::id).collect(Coll
         state.isProbing = true;
         Futures.whenDone(
                 canConnect.apply(member),
-                (isReachable, failure) -> executor.execute(() -> onProbeResult(member.id(), state, Boolean.TRUE.equals(isReachable))));
+                (isReachable, failure) ->
+                        executor.execute(() -> onProbeResult(member.id(), state, Boolean.TRUE.equals(isReachable))));
     }
 
     private void onProbeResult(NodeId id, ProbeState state, boolean isReachable) {

@@ -29,7 +29,9 @@ public final class PeerAddressUpdater {
         for (RaftPeer peer : division.getRaftConf().getCurrentPeers()) {
             Object cachedPeer = peers.get(peer.getId());
             if (cachedPeer != null
-                    && !((RaftPeer) PrivateField.get(cachedPeer, "peer")).getAddress().equals(peer.getAddress())) {
+                    && !((RaftPeer) PrivateField.get(cachedPeer, "peer"))
+                            .getAddress()
+                            .equals(peer.getAddress())) {
                 // Ratis takes this lock before it reports a missing peer.
                 synchronized (PrivateField.get(connections, "resetLock")) {
                     connections.resetProxy(peer.getId());

@@ -32,7 +32,10 @@ public final class RaftPortFilter {
      * @param isVoteWriteBlocked true while the server is blocked because its {@link VoteFile} cannot be written
      */
     public RaftPortFilter(
-            NodeId self, Optional<RatisTls> tls, AppendReplyInterceptor.LogIndexes log, BooleanSupplier isVoteWriteBlocked) {
+            NodeId self,
+            Optional<RatisTls> tls,
+            AppendReplyInterceptor.LogIndexes log,
+            BooleanSupplier isVoteWriteBlocked) {
         this.isVoteWriteBlocked = isVoteWriteBlocked;
         this.self = self;
         this.tls = tls;

@@ -53,8 +53,9 @@ public final class RatisNameResolver extends NameResolverProvider {
 
             @Override
             public void start(Listener2 listener) {
-                unsubscribe = dnsCache.subscribe(
-                        () -> arguments.getSynchronizationContext().execute(() -> listener.onResult2(resolveFromCache(address))));
+                unsubscribe = dnsCache.subscribe(() -> arguments
+                        .getSynchronizationContext()
+                        .execute(() -> listener.onResult2(resolveFromCache(address))));
             }
 
             @Override
@@ -77,7 +78,8 @@ public final class RatisNameResolver extends NameResolverProvider {
                 .withDescription("cannot resolve " + address)
                 .withCause(DnsCache.of(address).lookupFailure().orElse(null));
         return NameResolver.ResolutionResult.newBuilder()
-                .setAddressesOrError(addresses.isEmpty() ? StatusOr.fromStatus(unresolvedStatus) : StatusOr.fromValue(addresses))
+                .setAddressesOrError(
+                        addresses.isEmpty() ? StatusOr.fromStatus(unresolvedStatus) : StatusOr.fromValue(addresses))
                 .build();
     }
 }

@@ -49,7 +49,8 @@ final class SelfFencing implements ServerInterceptor {
         SelfFencing fencing = new SelfFencing(self, isFenced);
         BY_SERVER.put(self.toString(), fencing);
         CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (sender, receiver, arguments) -> {
-            Optional.ofNullable(BY_SERVER.get(sender.toString())).ifPresent(each -> each.onOutgoingRequest(arguments[0]));
+            Optional.ofNullable(BY_SERVER.get(sender.toString()))
+                    .ifPresent(each -> each.onOutgoingRequest(arguments[0]));
             return true;
         });
         return fencing;

@@ -51,7 +51,8 @@ public final class StalledAppenderMonitor {
         Stream<NodeId> expectedFollowers = isMembershipChanging
                 ? newMember.stream()
                 : division.members().allMembers().stream().map(Member::id);
-        List<NodeId> stalledMembers = expectedFollowers.filter(id -> !id.equals(division.self()) && !activeFollowers.contains(id))
+        List<NodeId> stalledMembers = expectedFollowers
+                .filter(id -> !id.equals(division.self()) && !activeFollowers.contains(id))
                 .toList();
         failedChecks = stalledMembers.isEmpty() ? 0 : failedChecks + 1;
         if (failedChecks < FAILED_CHECKS_MAX) {

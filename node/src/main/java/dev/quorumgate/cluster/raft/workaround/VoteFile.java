@@ -142,8 +142,8 @@ public final class VoteFile implements RaftStorageMetadataFile {
     private void requireDiskSpace() throws IOException {
         long freeBytes = Files.getFileStore(file).getUsableSpace();
         if (freeBytes < FREE_BYTES_MIN) {
-            throw new IOException(
-                    ByteCount.format(freeBytes) + " are free, and a new term needs " + ByteCount.format(FREE_BYTES_MIN));
+            throw new IOException(ByteCount.format(freeBytes) + " are free, and a new term needs "
+                    + ByteCount.format(FREE_BYTES_MIN));
         }
     }
 

@@ -64,7 +64,8 @@ public final class VotingPeriod extends RequestFilter {
                 // Right after a restart, only the local disk's latency is known.
                 endNanos = System.nanoTime()
                         + Math.max(
-                                duration().toNanos(), durationForLatency(writeDuration.dividedBy(2)).toNanos());
+                                duration().toNanos(),
+                                durationForLatency(writeDuration.dividedBy(2)).toNanos());
                 usesStartupTimeouts.set(false);
             }
         });

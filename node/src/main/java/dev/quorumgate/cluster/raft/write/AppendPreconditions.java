@@ -102,7 +102,8 @@ public final class AppendPreconditions {
             return Optional.empty();
         }
         return Optional.of("each member has to hold " + bytes
-                + " bytes for it, but the member with the least memory can hold only " + admission.uncompressedBytesMax()
+                + " bytes for it, but the member with the least memory can hold only "
+                + admission.uncompressedBytesMax()
                 + "; push less at a time, or give all nodes more memory (" + Alarm.HEAP_SETTING + ")");
     }
 

@@ -139,7 +139,8 @@ final class BatchInFlight {
         Duration timeout = timeoutPolicy.currentTimeout(now);
         for (PendingCommand command : commands) {
             if (command.isTimedOut(now, timeout)) {
-                command.fail(new OutcomeUnknownException("no response in " + timeout.toSeconds() + " s: " + lastReason));
+                command.fail(
+                        new OutcomeUnknownException("no response in " + timeout.toSeconds() + " s: " + lastReason));
             }
         }
     }

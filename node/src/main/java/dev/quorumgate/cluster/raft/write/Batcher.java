@@ -64,7 +64,8 @@ public final class Batcher implements CommandLog, AutoCloseable {
             new PendingCommandLimiter(HeapBudgets.ofThisProcess().budgetOf(HeapBudgets.Component.COMMANDS));
     private final CommandTimeoutPolicy timeoutPolicy;
     private final SingleThreadExecutor thread = new SingleThreadExecutor("command-log");
-    private final BatchingQueue<PendingCommand> arrivals = new BatchingQueue<>(() -> thread.run(this::sendReadyBatches));
+    private final BatchingQueue<PendingCommand> arrivals =
+            new BatchingQueue<>(() -> thread.run(this::sendReadyBatches));
     private final LingerPolicy linger = new LingerPolicy(LINGER_PER_COMMAND, System::nanoTime, thread::schedule);
     private final CommandQueue queue;
     private final List<BatchInFlight> batches = new ArrayList<>();
@@ -115,8 +116,8 @@ public final class Batcher implements CommandLog, AutoCloseable {
      * @param timeout how long a command is queued and retried while the log makes no progress; see
      *     {@link CommandTimeoutPolicy}
      * @param clock the clock for command deadlines
-     * @param rejectionReason supplies the reason why this node must reject all writes, for example because another cluster
-     *     lists it as a member; normally empty
+     * @param rejectionReason supplies the reason why this node must reject all writes, for example because another
+     *     cluster lists it as a member; normally empty
      */
     public Batcher(
             int commandBytesMax,
@@ -128,7 +129,8 @@ public final class Batcher implements CommandLog, AutoCloseable {
         this.clock = clock;
         this.rejectionReason = rejectionReason;
         this.sender = sender;
-        this.timeoutPolicy = new CommandTimeoutPolicy(timeout, clock.get(), PauseDetector.ofThisProcess()::wasPausedWithin);
+        this.timeoutPolicy =
+                new CommandTimeoutPolicy(timeout, clock.get(), PauseDetector.ofThisProcess()::wasPausedWithin);
         this.queue = new CommandQueue(timeout, timeoutPolicy, sender::timeWithoutLeader, rejectionReason);
     }
 
@@ -169,7 +171,8 @@ public final class Batcher implements CommandLog, AutoCloseable {
         while (inFlight < IN_FLIGHT_MAX && !queue.isEmpty() && !shouldLinger()) {
             List<PendingCommand> commands = queue.takeBatch(clock.get());
             if (!commands.isEmpty()) {
-                BatchInFlight batch = new BatchInFlight(new Proposal.Id(clientId, ++lastCallId), commands, timeoutPolicy);
+                BatchInFlight batch =
+                        new BatchInFlight(new Proposal.Id(clientId, ++lastCallId), commands, timeoutPolicy);
                 batches.add(batch);
                 inFlight++;
                 linger.recordBatchSent();
@@ -177,15 +180,17 @@ public final class Batcher implements CommandLog, AutoCloseable {
             }
         }
         // While commands are queued, a timer or a completed batch wakes this thread anyway.
-        int targetSize =
-                inFlight > 0 ? LingerPolicy.FULL_BATCH_COMMANDS : Math.min(linger.expectedItems(), LingerPolicy.FULL_BATCH_COMMANDS);
+        int targetSize = inFlight > 0
+                ? LingerPolicy.FULL_BATCH_COMMANDS
+                : Math.min(linger.expectedItems(), LingerPolicy.FULL_BATCH_COMMANDS);
         int missing = inFlight < IN_FLIGHT_MAX ? Math.max(1, targetSize - queue.size()) : Integer.MAX_VALUE;
         arrivals.wakeAtSize(queue.isEmpty() ? 1 : missing);
         scheduleTimeoutCheck();
     }
 
     private boolean shouldLinger() {
-        boolean isFull = queue.size() >= LingerPolicy.FULL_BATCH_COMMANDS || limiter.pendingBytes() >= CommandQueue.BATCH_BYTES_MAX;
+        boolean isFull = queue.size() >= LingerPolicy.FULL_BATCH_COMMANDS
+                || limiter.pendingBytes() >= CommandQueue.BATCH_BYTES_MAX;
         return !isFull && linger.shouldLinger(queue.size(), inFlight, this::sendReadyBatches);
     }
 
@@ -202,7 +207,8 @@ public final class Batcher implements CommandLog, AutoCloseable {
             appliedFormat =
                     Math.max(appliedFormat, batch.commands().get(0).command().format());
             queue.addFrom(arrivals);
-            linger.recordBatchCompleted(batch.commands().size(), batch.commands().size(), queue.size());
+            linger.recordBatchCompleted(
+                    batch.commands().size(), batch.commands().size(), queue.size());
             completeCommands(batch, applied);
             return;
         }
@@ -240,7 +246,8 @@ public final class Batcher implements CommandLog, AutoCloseable {
             requeueCommands(batch, "the cluster is busy with other large requests");
             return;
         }
-        queue.failTimedOutCommands(clock.get()); // after a process pause, a stale response must not extend their deadlines
+        queue.failTimedOutCommands(
+                clock.get()); // after a process pause, a stale response must not extend their deadlines
         timeoutPolicy.recordBatchStored(clock.get());
         queue.requeue(deferred);
         finishBatch(batch); // first, so that the next batch does not wait for the callbacks

@@ -89,7 +89,8 @@ final class CommandQueue {
             if (next.isTimedOut(now, waitMax)) {
                 failWithTimeout(next, now);
             } else if (!next.isWanted().getAsBoolean()) {
-                next.fail(rejectionReason.get().map(NotAppendedException::new).orElseGet(CommandAbandonedException::new));
+                next.fail(
+                        rejectionReason.get().map(NotAppendedException::new).orElseGet(CommandAbandonedException::new));
             } else {
                 bytes += next.command().size();
                 batch.add(next);
@@ -126,7 +127,8 @@ final class CommandQueue {
      * a load balancer that tries each node in turn gets a response before its client gives up.
      */
     private Duration queueTimeout(SuspendAwareInstant now) {
-        boolean shouldFailFast = timeWithoutLeader.get().compareTo(timeout) >= 0 && WAIT_WITHOUT_LEADER_MIN.compareTo(timeout) < 0;
+        boolean shouldFailFast =
+                timeWithoutLeader.get().compareTo(timeout) >= 0 && WAIT_WITHOUT_LEADER_MIN.compareTo(timeout) < 0;
         return shouldFailFast ? WAIT_WITHOUT_LEADER_MIN : timeoutPolicy.currentTimeout(now);
     }
 

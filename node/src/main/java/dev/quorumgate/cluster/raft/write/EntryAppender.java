@@ -47,7 +47,8 @@ public final class EntryAppender implements AutoCloseable {
 
     private static final Duration LINGER_PER_BATCH = Duration.ofMillis(5);
     private static final ProposeResult LEADER_CHANGED = new ProposeResult.NotAppended("the leader has changed");
-    private static final ProposeResult RESULT_EVICTED = new ProposeResult.Unknown("the leader no longer has the result");
+    private static final ProposeResult RESULT_EVICTED =
+            new ProposeResult.Unknown("the leader no longer has the result");
 
     private final LeaderLog log;
     private final Function<Proposal, Optional<ProposeResult.Refused>> preconditions;
@@ -99,8 +100,8 @@ public final class EntryAppender implements AutoCloseable {
         CompletableFuture<ProposeResult> result = new CompletableFuture<>();
         long arrivalTerm = log.term();
         SuspendAwareInstant arrivedAt = SuspendAwareInstant.now();
-        if (!thread.run(
-                () -> Futures.whenDone(enqueueBatch(batch, arrivedAt, arrivalTerm), (response, unused) -> result.complete(response)))) {
+        if (!thread.run(() -> Futures.whenDone(
+                enqueueBatch(batch, arrivedAt, arrivalTerm), (response, unused) -> result.complete(response)))) {
             result.complete(new ProposeResult.NotAppended("this node is stopping"));
         }
         return result;
@@ -121,7 +122,8 @@ public final class EntryAppender implements AutoCloseable {
         thread.close();
     }
 
-    private CompletableFuture<ProposeResult> enqueueBatch(Proposal batch, SuspendAwareInstant arrivedAt, long arrivalTerm) {
+    private CompletableFuture<ProposeResult> enqueueBatch(
+            Proposal batch, SuspendAwareInstant arrivedAt, long arrivalTerm) {
         rejectOverdueBatches();
         if (!checkLeadership() || arrivalTerm != term) {
             return CompletableFuture.completedFuture(LEADER_CHANGED);
@@ -132,7 +134,8 @@ public final class EntryAppender implements AutoCloseable {
         }
         Attempt attempt = attempts.get(batch.id());
         if (attempt == null) {
-            attempt = new Attempt(batch, CommandCodec.countCommands(batch.entry()), arrivedAt, new CompletableFuture<>());
+            attempt =
+                    new Attempt(batch, CommandCodec.countCommands(batch.entry()), arrivedAt, new CompletableFuture<>());
             attempts.put(batch.id(), attempt);
             waiting.add(attempt);
             appendReadyBatches();
@@ -166,7 +169,8 @@ public final class EntryAppender implements AutoCloseable {
      */
     private void rejectOverdueBatches() {
         while (!waiting.isEmpty() && waiting.element().arrivedAt.hasElapsed(RaftSettings.ATTEMPT_TIMEOUT)) {
-            completeAttempt(waiting.remove(), new ProposeResult.NotAppended("the leader is still busy with earlier pushes"));
+            completeAttempt(
+                    waiting.remove(), new ProposeResult.NotAppended("the leader is still busy with earlier pushes"));
         }
     }
 
@@ -174,7 +178,9 @@ public final class EntryAppender implements AutoCloseable {
         rejectOverdueBatches();
         while (checkLeadership() && !waiting.isEmpty() && inFlight < IN_FLIGHT_MAX) {
             boolean canMerge = canMergeBatches.getAsBoolean();
-            if (canMerge && !isLargeBatch(waiting.getLast()) && linger.shouldLinger(waiting.size(), inFlight, this::appendReadyBatches)) {
+            if (canMerge
+                    && !isLargeBatch(waiting.getLast())
+                    && linger.shouldLinger(waiting.size(), inFlight, this::appendReadyBatches)) {
                 return;
             }
             appendEntry(takeBatches(canMerge ? CommandQueue.BATCH_BYTES_MAX : 0));

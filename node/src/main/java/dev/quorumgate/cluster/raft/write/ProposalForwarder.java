@@ -167,13 +167,15 @@ public final class ProposalForwarder implements Batcher.Sender {
         return latestView.get().logFormat();
     }
 
-    private CompletableFuture<ProposeResult> trackRemoteAttempt(Optional<Member> leader, CompletableFuture<ProposeResult> result) {
+    private CompletableFuture<ProposeResult> trackRemoteAttempt(
+            Optional<Member> leader, CompletableFuture<ProposeResult> result) {
         remoteAttempts.put(result, leader);
         Futures.whenDone(result, (response, failure) -> remoteAttempts.remove(result));
         return result;
     }
 
-    private CompletableFuture<ProposeResult> relayThroughPeer(RatisDivision division, Proposal proposal, Duration timeout) {
+    private CompletableFuture<ProposeResult> relayThroughPeer(
+            RatisDivision division, Proposal proposal, Duration timeout) {
         ProposeResult.NotAppended noLeader = new ProposeResult.NotAppended("this node has no known leader");
         List<Member> peers = division.voters().stream()
                 .filter(voter -> !voter.id().equals(division.self()))

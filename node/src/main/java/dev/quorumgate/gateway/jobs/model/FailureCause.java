@@ -46,14 +46,21 @@ public record FailureCause(
                 ? Cause.EXIT_CODE
                 : failedRun.kind() == Run.Kind.CONDITION_MET || failedRun.isExport() ? Cause.CONDITION : Cause.REFUSED;
         return new FailureCause(
-                cause, key, failedRun.timeNanos(), formatReason(failedRun), failedRun.source(), output, failedRun.host());
+                cause,
+                key,
+                failedRun.timeNanos(),
+                formatReason(failedRun),
+                failedRun.source(),
+                output,
+                failedRun.host());
     }
 
     public static FailureCause of(GroupingKey key, FailureCondition.Match match, long pushedAtNanos) {
         List<Label> seriesLabels = match.labels().stream()
                 .filter(label -> !key.hasLabel(label.name()) && !label.value().isEmpty())
                 .toList();
-        String series = match.condition().metric() + (seriesLabels.isEmpty() ? "" : Utf16.truncate(Label.format(seriesLabels), 200));
+        String series = match.condition().metric()
+                + (seriesLabels.isEmpty() ? "" : Utf16.truncate(Label.format(seriesLabels), 200));
         return new FailureCause(
                 Cause.CONDITION,
                 key,
@@ -92,7 +99,8 @@ public record FailureCause(
             case REFUSED -> failedRun.detail().isEmpty() ? "the push was rejected" : failedRun.detail();
             case PING_REFUSED -> "a ping could not create its group; see the Refused pushes page for the reason";
             case EXPORTED_FAILURE, EXPORTED_TOO_LITTLE ->
-                "the process has reported " + formatNumber(failedRun.value()) + " (failed_when: " + failedRun.detail() + ")";
+                "the process has reported " + formatNumber(failedRun.value()) + " (failed_when: " + failedRun.detail()
+                        + ")";
             case RECOVERED, EXPORTED -> "";
         };
     }

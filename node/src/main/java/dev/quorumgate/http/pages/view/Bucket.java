@@ -35,7 +35,8 @@ record Bucket(double lower, double upper, double count) {
             previousCumulative = cumulative;
         }
         double totalCount = countAsDouble(
-                histogram.scalarFields().getSampleCountFloat(), histogram.scalarFields().getSampleCount());
+                histogram.scalarFields().getSampleCountFloat(),
+                histogram.scalarFields().getSampleCount());
         if (lower != Double.POSITIVE_INFINITY) {
             action.accept(new Bucket(lower, Double.POSITIVE_INFINITY, Math.max(0, totalCount - previousCumulative)));
         }

@@ -34,7 +34,8 @@ public record ClusterPage(
 
     /** Formats the number of members that responded, such as {@code 2 of 3}. */
     public String formatReachableCount() {
-        return view.reports().size() + " of " + view.configuration().allMembers().size();
+        return view.reports().size() + " of "
+                + view.configuration().allMembers().size();
     }
 
     /** Formats the highest reported commit index, or returns a dash if it is unknown. */

@@ -31,7 +31,11 @@ public final class DisplayFormat {
     /** Formats a count with a singular or plural noun, such as {@code 1 group} or {@code 2 groups}. */
     public static String formatCount(long count, String singular) {
         return formatCount(count) + " "
-                + (count == 1 ? singular : singular.endsWith("y") ? singular.substring(0, singular.length() - 1) + "ies" : singular + "s");
+                + (count == 1
+                        ? singular
+                        : singular.endsWith("y")
+                                ? singular.substring(0, singular.length() - 1) + "ies"
+                                : singular + "s");
     }
 
     /** Formats a size in the binary units that all operator-facing output uses, such as {@code 1.5 KiB}. */
@@ -119,8 +123,8 @@ public final class DisplayFormat {
     }
 
     /**
-     * Truncates a label name or value to {@code lengthMax} characters, and replaces control characters with visible symbols,
-     * because browsers drop them.
+     * Truncates a label name or value to {@code lengthMax} characters, and replaces control characters with visible
+     * symbols, because browsers drop them.
      */
     public static String formatLabel(String text, int lengthMax) {
         StringBuilder result = new StringBuilder(truncate(text, lengthMax));

@@ -22,7 +22,13 @@ import java.util.stream.StreamSupport;
  * @param omittedRowCount the number of omitted rows
  */
 public record DistributionView(
-        String kind, String count, String sum, String mean, List<Row> rows, Optional<BarChart> chart, int omittedRowCount) {
+        String kind,
+        String count,
+        String sum,
+        String mean,
+        List<Row> rows,
+        Optional<BarChart> chart,
+        int omittedRowCount) {
     private static final int ROWS_MAX = 200;
 
     /** A table row for one quantile or bucket. {@code percent} is the length of its bar relative to the longest bar. */
@@ -71,7 +77,9 @@ public record DistributionView(
         double max = counts.getMax();
         List<Row> rows = visibleBuckets.stream()
                 .map(bucket -> new Row(
-                        bucket.formatBounds(), DisplayFormat.formatValue(bucket.count()), BarChart.formatPercent(bucket.count(), max)))
+                        bucket.formatBounds(),
+                        DisplayFormat.formatValue(bucket.count()),
+                        BarChart.formatPercent(bucket.count(), max)))
                 .toList();
         boolean isNative = NativeBucketRows.isNative(stored);
         return new DistributionView(

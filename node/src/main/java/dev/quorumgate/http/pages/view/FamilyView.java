@@ -68,7 +68,8 @@ public record FamilyView(
         return fromSeries(view, groupFamily, key, firstSeries);
     }
 
-    private static FamilyView fromSeries(StateView view, GroupFamily groupFamily, GroupingKey key, List<SeriesView> series) {
+    private static FamilyView fromSeries(
+            StateView view, GroupFamily groupFamily, GroupingKey key, List<SeriesView> series) {
         MetricFamily family = groupFamily.family();
         return new FamilyView(
                 family.name(),
@@ -124,7 +125,8 @@ public record FamilyView(
 
     /** Returns the URL of the Prometheus graph of this metric in the given group. */
     public String graphUrl(String prometheusUrl, GroupRow group) {
-        return Links.graphUrl(prometheusUrl, name, type.equals("summary") || type.endsWith("histogram"), group.labels());
+        return Links.graphUrl(
+                prometheusUrl, name, type.equals("summary") || type.endsWith("histogram"), group.labels());
     }
 
     /**

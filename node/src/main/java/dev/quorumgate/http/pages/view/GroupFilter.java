@@ -18,7 +18,8 @@ public record GroupFilter(String search, boolean isFailingOnly, GroupOrder order
     private static final GroupOrder NEWEST_FIRST = new GroupOrder(GroupOrder.Sort.AGE, GroupOrder.Direction.ASC);
 
     /** A sortable column of the group list. */
-    public record Column(String title, GroupOrder.Sort sort, GroupOrder.Direction defaultDirection, boolean isNumeric) {}
+    public record Column(
+            String title, GroupOrder.Sort sort, GroupOrder.Direction defaultDirection, boolean isNumeric) {}
 
     public static final List<Column> SORTED_COLUMNS = List.of(
             new Column("Group", GroupOrder.Sort.KEY, GroupOrder.Direction.ASC, false),

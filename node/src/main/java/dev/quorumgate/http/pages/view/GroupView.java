@@ -57,7 +57,8 @@ public record GroupView(
         int remainingLines = LINES_MAX;
         List<GroupFamily> groupFamilies = group.families().toList();
         for (GroupFamily groupFamily : groupFamilies.subList(0, Math.min(groupFamilies.size(), FAMILIES_MAX))) {
-            FamilyView family = FamilyView.of(view, groupFamily, group.key(), Math.min(remainingLines, LINES_PER_FAMILY_MAX));
+            FamilyView family =
+                    FamilyView.of(view, groupFamily, group.key(), Math.min(remainingLines, LINES_PER_FAMILY_MAX));
             remainingLines -= family.lineCount();
             families.add(family);
         }
@@ -66,7 +67,8 @@ public record GroupView(
         return new GroupView(
                 GroupRow.of(view, group, evaluator, 0, nameRules),
                 GroupRules.of(view, group),
-                evaluator.findFailure(group)
+                evaluator
+                        .findFailure(group)
                         .or(() -> Optional.of(group.failure())
                                 .filter(failure -> failure.timeNanos() != 0)
                                 .map(failure -> FailureCause.of(group.key(), failure)))

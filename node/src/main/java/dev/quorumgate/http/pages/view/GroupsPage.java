@@ -59,7 +59,12 @@ public record GroupsPage(
      * @param isAdminApiEnabled true if the admin API is enabled, which allows deleting all groups
      */
     public static GroupsPage of(
-            GroupFilter filter, GroupQuery query, PageData data, boolean isAdminApiEnabled, Permissions permissions, NameRules nameRules)
+            GroupFilter filter,
+            GroupQuery query,
+            PageData data,
+            boolean isAdminApiEnabled,
+            Permissions permissions,
+            NameRules nameRules)
             throws SelectorTooExpensiveException, InvalidParameterException {
         StateView view = data.stateView();
         List<Group> matchingGroups = query.findGroups(view);

@@ -27,14 +27,17 @@ public record HealthSummary(String cssClass, String message, boolean hasLeader, 
                         .toList();
         QuorumSafety safety = view.quorumSafety();
         String availability = safety.healthy() + " of " + DisplayFormat.formatCount(safety.voters(), "member") + " up"
-                + (view.unreachable().isEmpty() ? "" : ", " + String.join(" and ", view.unreachableMemberNames()) + " unreachable");
+                + (view.unreachable().isEmpty()
+                        ? ""
+                        : ", " + String.join(" and ", view.unreachableMemberNames()) + " unreachable");
         if (view.hasSeveralLeaders()) {
             return new HealthSummary("error", "More than one leader: " + availability + ".", true, nodes);
         }
         if (!isUpToDate) {
             // The read may have timed out only because this node is slow.
             return view.leaderReport().isPresent() && safety.tolerance() >= 0
-                    ? new HealthSummary("warning", "Degraded: " + availability + ", but this node lags behind.", true, nodes)
+                    ? new HealthSummary(
+                            "warning", "Degraded: " + availability + ", but this node lags behind.", true, nodes)
                     : new HealthSummary("error", "No leader: " + availability + ".", false, nodes);
         }
         if (safety.healthy() < safety.voters()) {
@@ -46,7 +49,10 @@ public record HealthSummary(String cssClass, String message, boolean hasLeader, 
                 .sum();
         if (alarmCount > 0) {
             return new HealthSummary(
-                    "warning", "Degraded: " + availability + ", with " + DisplayFormat.formatCount(alarmCount, "alarm") + ".", true, nodes);
+                    "warning",
+                    "Degraded: " + availability + ", with " + DisplayFormat.formatCount(alarmCount, "alarm") + ".",
+                    true,
+                    nodes);
         }
         return new HealthSummary("fine", "Healthy: " + describeFaultTolerance(safety) + ".", true, nodes);
     }

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
  *
  * @param checks the checks on the current page of the checks table
  * @param commonLabels the labels common to all checks, except {@code job}; empty if the job has only one check
- * @param primaryCheck the selected check, or otherwise the check that determines the job's state. It may be on another page
- *     of the table
+ * @param primaryCheck the selected check, or otherwise the check that determines the job's state. It may be on another
+ *     page of the table
  * @param selectedCheck the check whose runs and settings the user selected, or empty to show the whole job
  * @param canRetire true if the user may delete all of the job's groups that are visible to the user
  */
@@ -44,7 +44,8 @@ public record JobPage(
     private static final Pattern DATE = Pattern.compile("20\\d\\d([-_]?\\d\\d){2}([T_ ].*)?");
 
     /** A row of the checks table on the job page. */
-    public record CheckRow(Job.CheckState check, JobRow.NextRun nextRun, List<Label> commonLabels, NameRules nameRules) {
+    public record CheckRow(
+            Job.CheckState check, JobRow.NextRun nextRun, List<Label> commonLabels, NameRules nameRules) {
         /** Returns the ID that identifies the check in URLs and in the API. */
         public String id() {
             return Label.format(check.checkKey().labels());
@@ -56,7 +57,9 @@ public record JobPage(
 
         public String title() {
             String distinctLabels = JobRow.formatDistinctLabels(check.checkKey(), commonLabels);
-            String labels = distinctLabels.isEmpty() ? JobRow.formatDistinctLabels(check.checkKey(), List.of()) : distinctLabels;
+            String labels = distinctLabels.isEmpty()
+                    ? JobRow.formatDistinctLabels(check.checkKey(), List.of())
+                    : distinctLabels;
             return labels.isEmpty()
                     ? "job=" + DisplayFormat.formatLabel(check.checkKey().job(), GroupsPage.VALUE_LENGTH_MAX)
                     : labels;
@@ -71,7 +74,9 @@ public record JobPage(
         }
 
         public boolean hasProblem() {
-            return check.state() == Job.State.FAILING || check.state() == Job.State.OVERDUE || check.hasMissedSharedSchedule();
+            return check.state() == Job.State.FAILING
+                    || check.state() == Job.State.OVERDUE
+                    || check.hasMissedSharedSchedule();
         }
 
         /**
@@ -104,7 +109,9 @@ public record JobPage(
             String checkKeyValue = check.checkKey()
                     .asMap()
                     .getOrDefault(label.name(), label.name().equals("instance") ? "" : label.value());
-            return checkKeyValue.equals(label.value()) ? Optional.empty() : Optional.of(toShellExpression(label, checkKeyValue));
+            return checkKeyValue.equals(label.value())
+                    ? Optional.empty()
+                    : Optional.of(toShellExpression(label, checkKeyValue));
         }
     }
 
@@ -119,7 +126,8 @@ public record JobPage(
         String perRunPart = label.value().substring(prefix.length());
         boolean isHost = !RUN_LABEL_NAME.matcher(label.name()).matches()
                 && !DATE.matcher(perRunPart).matches()
-                && (!checkKeyValue.equals("*") || SHORT_CONTAINER_ID.matcher(perRunPart).matches());
+                && (!checkKeyValue.equals("*")
+                        || SHORT_CONTAINER_ID.matcher(perRunPart).matches());
         return isHost
                 ? "$(hostname)"
                 : URLEncoder.encode(prefix, StandardCharsets.UTF_8).replace("+", "%20") + "${RUN_ID:?}";
@@ -172,7 +180,13 @@ public record JobPage(
         Optional<CheckRow> primaryCheck = selectedCheck.or(
                 () -> checkRows.stream().min(Comparator.comparing(each -> each.check.state() != job.state())));
         return Optional.of(new JobPage(
-                JobRow.of(job, data), pageRows, paging, commonLabels, primaryCheck, selectedCheck, canDeleteAllGroups(job, data, layout)));
+                JobRow.of(job, data),
+                pageRows,
+                paging,
+                commonLabels,
+                primaryCheck,
+                selectedCheck,
+                canDeleteAllGroups(job, data, layout)));
     }
 
     private static List<Label> findCommonLabels(List<GroupingKey> checkKeys) {
@@ -220,7 +234,8 @@ public record JobPage(
     }
 
     public List<TimelineView.RunRow> buildRunRows() {
-        return timeline().buildRunRows(selectedCheck.map(each -> each.check.reports()).orElseGet(row.job()::reports));
+        return timeline()
+                .buildRunRows(selectedCheck.map(each -> each.check.reports()).orElseGet(row.job()::reports));
     }
 
     public TimelineView timeline() {
@@ -245,7 +260,8 @@ public record JobPage(
         Map<List<String>, Map<CheckRow, String>> rulesByAdvice = new LinkedHashMap<>();
         for (CheckRow checkRow : selectedCheck.map(List::of).orElse(checks)) {
             for (Job.Advice advice : checkRow.check.advice()) {
-                rulesByAdvice.computeIfAbsent(List.of(advice.message(), advice.parameter()), unused -> new LinkedHashMap<>())
+                rulesByAdvice
+                        .computeIfAbsent(List.of(advice.message(), advice.parameter()), unused -> new LinkedHashMap<>())
                         .put(checkRow, advice.rule());
             }
         }

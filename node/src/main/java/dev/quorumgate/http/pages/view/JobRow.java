@@ -52,8 +52,9 @@ public record JobRow(Job job, NextRun nextRun, List<String> teams) {
                     .filter(expected -> expected.schedule().isRegular()
                             && now.isAfter(expected.due().expectedAt()))
                     .isPresent();
-            Optional<DueTime> pendingDueTime =
-                    expectation.filter(expected -> !expected.isExplainedByFailure()).map(Job.Expectation::due);
+            Optional<DueTime> pendingDueTime = expectation
+                    .filter(expected -> !expected.isExplainedByFailure())
+                    .map(Job.Expectation::due);
             boolean isMissed = pendingDueTime.filter(due -> due.isOverdue(now)).isPresent();
             boolean isLate = isPastExpectedTime && pendingDueTime.isPresent() && !isMissed && runningSince.isEmpty();
             return new NextRun(expectation, state, isPastExpectedTime, isLate, isMissed, runningSince.isPresent());
@@ -64,7 +65,9 @@ public record JobRow(Job job, NextRun nextRun, List<String> teams) {
         }
 
         public boolean hasRegularSchedule() {
-            return expectation.filter(expected -> expected.schedule().isRegular()).isPresent();
+            return expectation
+                    .filter(expected -> expected.schedule().isRegular())
+                    .isPresent();
         }
 
         /**
@@ -125,7 +128,8 @@ public record JobRow(Job job, NextRun nextRun, List<String> teams) {
          */
         public String describeGraceExtension() {
             Job.Expectation expected = expectation.orElseThrow();
-            long allowance = hasRegularSchedule() ? dueTime().latest() - dueTime().expected() : 0;
+            long allowance =
+                    hasRegularSchedule() ? dueTime().latest() - dueTime().expected() : 0;
             long runAllowance = expected.grace()
                     .map(grace -> dueTime().overdue() - dueTime().latest() - grace.toSeconds())
                     .orElse(0L);
@@ -138,7 +142,8 @@ public record JobRow(Job job, NextRun nextRun, List<String> teams) {
         private static String formatExtraTime(long seconds, String reason) {
             return seconds < SECONDS_PER_MINUTE
                     ? ""
-                    : ", plus " + Quantities.formatShortDuration(Duration.ofMinutes(seconds / SECONDS_PER_MINUTE)) + " " + reason;
+                    : ", plus " + Quantities.formatShortDuration(Duration.ofMinutes(seconds / SECONDS_PER_MINUTE)) + " "
+                            + reason;
         }
 
         public String describeGraceSource() {
@@ -172,7 +177,8 @@ public record JobRow(Job job, NextRun nextRun, List<String> teams) {
         (job.groupCount() > 0 ? view.byKey() : view.history().tombstones().byKey())
                 .visitFrom(
                         GroupingKey.ofJob(job.name()),
-                        (key, group) -> key.job().equals(job.name()) && keys.add(key) && keys.size() < TEAM_SAMPLE_SIZE);
+                        (key, group) ->
+                                key.job().equals(job.name()) && keys.add(key) && keys.size() < TEAM_SAMPLE_SIZE);
         return keys.isEmpty()
                 ? view.rules().document().list().stream()
                         .filter(rule -> rule.expectedJob().equals(Optional.of(job.name())))
@@ -236,7 +242,8 @@ public record JobRow(Job job, NextRun nextRun, List<String> teams) {
      * Formats where a run took place: the host name that the client reported, and the group's distinguishing labels.
      */
     public static String formatRunLocation(String host, Optional<GroupingKey> group, List<Label> omittedLabels) {
-        String labels = group.map(key -> formatDistinctLabels(key, omittedLabels)).orElse("");
+        String labels =
+                group.map(key -> formatDistinctLabels(key, omittedLabels)).orElse("");
         return host.isEmpty() || labels.isEmpty() ? host + labels : host + " (" + labels + ")";
     }
 
@@ -259,7 +266,11 @@ public record JobRow(Job job, NextRun nextRun, List<String> teams) {
      * a second shorter.
      */
     private static String formatRoundedInterval(long seconds) {
-        long unit = seconds >= 2 * SECONDS_PER_DAY ? SECONDS_PER_DAY : seconds >= 2 * SECONDS_PER_HOUR ? SECONDS_PER_HOUR : seconds >= 2 * SECONDS_PER_MINUTE ? SECONDS_PER_MINUTE : 1;
+        long unit = seconds >= 2 * SECONDS_PER_DAY
+                ? SECONDS_PER_DAY
+                : seconds >= 2 * SECONDS_PER_HOUR
+                        ? SECONDS_PER_HOUR
+                        : seconds >= 2 * SECONDS_PER_MINUTE ? SECONDS_PER_MINUTE : 1;
         return DisplayFormat.formatDuration((seconds + unit / 2) / unit * unit);
     }
 }

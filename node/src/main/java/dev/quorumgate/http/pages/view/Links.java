@@ -54,7 +54,10 @@ public final class Links {
         if (search.length() > KEPT_SEARCH_LENGTH_MAX) {
             return buildUrl(listPath, "q", term);
         }
-        return buildUrl(listPath, "q", (" " + search + " ").contains(" " + term + " ") ? search : (search + " " + term).strip());
+        return buildUrl(
+                listPath,
+                "q",
+                (" " + search + " ").contains(" " + term + " ") ? search : (search + " " + term).strip());
     }
 
     public static @Nullable String jobUrl(String job) {
@@ -64,13 +67,15 @@ public final class Links {
     /** Returns the URL of the Prometheus graph of a group's metric. The URL works in Prometheus 2 and 3. */
     public static String graphUrl(String prometheusUrl, String metric, boolean isDistribution, List<Label> labels) {
         // A native histogram uses the plain metric name; classic histograms and summaries have a _count series.
-        String query = buildSelector(metric, labels) + (isDistribution ? " or " + buildSelector(metric + "_count", labels) : "");
+        String query = buildSelector(metric, labels)
+                + (isDistribution ? " or " + buildSelector(metric + "_count", labels) : "");
         return buildUrl(prometheusUrl + "/graph", "g0.expr", query, "g0.tab", "0", "g0.range_input", "1w");
     }
 
     static String buildSelector(String metric, List<Label> labels) {
-        String prefix =
-                NameRules.LEGACY.isValidLabelName(metric) ? metric + "{" : "{__name__=" + SearchQuery.quote(metric) + ",";
+        String prefix = NameRules.LEGACY.isValidLabelName(metric)
+                ? metric + "{"
+                : "{__name__=" + SearchQuery.quote(metric) + ",";
         return labels.stream()
                 .map(label -> SearchQuery.formatLabelName(label.name()) + "=" + SearchQuery.quote(label.value()))
                 .collect(Collectors.joining(",", prefix, "}"));

@@ -83,7 +83,10 @@ public final class MemberRow {
             return row.getSilentBecause();
         }
         return findUnreadyReason()
-                .orElse(isWaitingToJoin() ? "waiting for: quorumgate " + JoiningNode.buildAddOrReplaceCommand(member(), members) : "ready");
+                .orElse(
+                        isWaitingToJoin()
+                                ? "waiting for: quorumgate " + JoiningNode.buildAddOrReplaceCommand(member(), members)
+                                : "ready");
     }
 
     private Optional<String> findUnreadyReason() {
@@ -100,7 +103,8 @@ public final class MemberRow {
     }
 
     public String uptime() {
-        return formatIfResponded(() -> DisplayFormat.formatDuration(row.getReport().getUptimeSeconds()));
+        return formatIfResponded(
+                () -> DisplayFormat.formatDuration(row.getReport().getUptimeSeconds()));
     }
 
     public String appliedIndex() {
@@ -126,9 +130,9 @@ public final class MemberRow {
     }
 
     public String describeDiskCapacity() {
-        return formatIfResponded(() ->
-                DisplayFormat.formatBytes(Math.max(0, report.disk().totalBytes())) + " in total; pushes are rejected below "
-                        + DisplayFormat.formatBytes(Math.max(0, report.disk().reserveBytes())));
+        return formatIfResponded(() -> DisplayFormat.formatBytes(
+                        Math.max(0, report.disk().totalBytes())) + " in total; pushes are rejected below "
+                + DisplayFormat.formatBytes(Math.max(0, report.disk().reserveBytes())));
     }
 
     public String groupCount() {

@@ -15,8 +15,13 @@ import java.util.List;
  * @param refusedPushes the refused pushes that the members reported, newest first
  */
 public record PageData(
-        StateView stateView, ClusterView members, List<RefusedPush> refusedPushes, JobEvaluator evaluator, Instant now) {
+        StateView stateView,
+        ClusterView members,
+        List<RefusedPush> refusedPushes,
+        JobEvaluator evaluator,
+        Instant now) {
     public static PageData of(StateView stateView, ClusterView members, Permissions permissions, Instant now) {
-        return new PageData(stateView, members, members.refusedPushes(), new JobEvaluator(stateView, permissions, now), now);
+        return new PageData(
+                stateView, members, members.refusedPushes(), new JobEvaluator(stateView, permissions, now), now);
     }
 }

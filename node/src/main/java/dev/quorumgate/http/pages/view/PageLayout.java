@@ -73,7 +73,8 @@ public record PageLayout(
     /** Returns the tabs that the user has permission to open. */
     public List<Tab> permittedTabs() {
         return Stream.of(Tab.values())
-                .filter(each -> permissions.isAllowedForAll(Permission.ADMIN) || (each != Tab.CLUSTER && each != Tab.STATUS))
+                .filter(each ->
+                        permissions.isAllowedForAll(Permission.ADMIN) || (each != Tab.CLUSTER && each != Tab.STATUS))
                 .toList();
     }
 
@@ -115,7 +116,8 @@ public record PageLayout(
     public String buildPingCommand(String path, String query) {
         // Save the exit code first, because in bash a command substitution in the URL would overwrite it. The subshell
         // restores it without exiting the script or terminal.
-        return "code=$?; " + curlCommandPrefix() + " -fsS -m 10 --retry 2 -o /dev/null \"" + baseUrl.replaceAll("[$`\"\\\\]", "\\\\$0")
-                + "/ping" + path + "/$code" + (query.isEmpty() ? "" : "?" + query) + "\" || true; (exit $code)";
+        return "code=$?; " + curlCommandPrefix() + " -fsS -m 10 --retry 2 -o /dev/null \""
+                + baseUrl.replaceAll("[$`\"\\\\]", "\\\\$0") + "/ping" + path + "/$code"
+                + (query.isEmpty() ? "" : "?" + query) + "\" || true; (exit $code)";
     }
 }

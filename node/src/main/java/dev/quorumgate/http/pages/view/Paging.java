@@ -28,6 +28,7 @@ public record Paging(long offset, long total) {
      * @param pageDelta the number of pages to move forward, or backward if negative
      */
     public String pageUrl(String baseUrl, int pageDelta) {
-        return baseUrl + (baseUrl.contains("?") ? "&" : "?") + "offset=" + Math.max(0, offset + (long) pageDelta * PAGE_SIZE);
+        return baseUrl + (baseUrl.contains("?") ? "&" : "?") + "offset="
+                + Math.max(0, offset + (long) pageDelta * PAGE_SIZE);
     }
 }

@@ -13,7 +13,8 @@ import java.util.List;
  * @param unreachableMembers the names of the unreachable members, whose refused pushes are missing from the list
  */
 public record RefusedPushesPage(String search, List<RefusedPush> rows, Paging paging, List<String> unreachableMembers) {
-    public static RefusedPushesPage of(String search, List<RefusedPush> matches, long offset, List<String> unreachableMembers) {
+    public static RefusedPushesPage of(
+            String search, List<RefusedPush> matches, long offset, List<String> unreachableMembers) {
         Paging paging = new Paging(offset, matches.size());
         return new RefusedPushesPage(search, paging.slice(matches), paging, unreachableMembers);
     }

@@ -21,7 +21,11 @@ import java.util.function.Function;
  * @param distribution the details of a summary or histogram, or empty for other types and in previews
  */
 public record SeriesView(
-        List<Label> labels, double numericValue, String displayValue, String exactValue, Optional<DistributionView> distribution) {
+        List<Label> labels,
+        double numericValue,
+        String displayValue,
+        String exactValue,
+        Optional<DistributionView> distribution) {
     static SeriesView of(MetricType type, List<Label> labels, MetricCursor metric) {
         return fromCursor(
                 type,
@@ -44,17 +48,23 @@ public record SeriesView(
             MetricCursor metric,
             Function<StoredDistribution, Optional<DistributionView>> detailsBuilder) {
         return switch (type) {
-            case COUNTER, GAUGE, UNTYPED -> ofScalar(labels, StoredMetric.scalarValue(type, StoredMetric.decode(metric)));
+            case COUNTER, GAUGE, UNTYPED ->
+                ofScalar(labels, StoredMetric.scalarValue(type, StoredMetric.decode(metric)));
             case SUMMARY, HISTOGRAM, GAUGE_HISTOGRAM -> {
                 StoredDistribution stored = new StoredDistribution(type, metric);
                 yield new SeriesView(
-                        labels, Double.NaN, DistributionView.describeCountAndMean(stored.scalarFields()), "", detailsBuilder.apply(stored));
+                        labels,
+                        Double.NaN,
+                        DistributionView.describeCountAndMean(stored.scalarFields()),
+                        "",
+                        detailsBuilder.apply(stored));
             }
         };
     }
 
     private static SeriesView ofScalar(List<Label> labels, double value) {
-        return new SeriesView(labels, value, DisplayFormat.formatValue(value), SampleValueFormat.format(value), Optional.empty());
+        return new SeriesView(
+                labels, value, DisplayFormat.formatValue(value), SampleValueFormat.format(value), Optional.empty());
     }
 
     /** Returns a hash of the labels, which identifies the series within its family. */

@@ -45,7 +45,8 @@ public record StatusPage(
                 build.entrySet().stream()
                         .filter(entry -> !entry.getValue().isEmpty())
                         .map(entry -> new Row(
-                                formatBuildInfoKey(entry.getKey()), entry.getValue().replaceFirst("^java(?=\\d)", "")))
+                                formatBuildInfoKey(entry.getKey()),
+                                entry.getValue().replaceFirst("^java(?=\\d)", "")))
                         .toList(),
                 startedAt,
                 buildStorageRows(latestView, flags, node),
@@ -64,14 +65,16 @@ public record StatusPage(
         List<Row> rows = new ArrayList<>();
         rows.add(new Row("Groups", DisplayFormat.formatCount(latestView.byKey().size())));
         rows.add(new Row("Series", DisplayFormat.formatCount(latestView.pushedSeriesCount())));
-        rows.add(new Row("Metric names", DisplayFormat.formatCount(latestView.byName().size())));
+        rows.add(new Row(
+                "Metric names", DisplayFormat.formatCount(latestView.byName().size())));
         rows.add(new Row("Conflicting metrics not exposed", DisplayFormat.formatCount(latestView.withheldCount())));
         rows.add(new Row("Data size", DisplayFormat.formatBytes(node.message().getStoreBytes())));
         rows.add(new Row(
                 "Log since the latest snapshot",
                 DisplayFormat.formatBytes(node.message().getLogBytes())));
         rows.add(new Row(
-                "Trash size", DisplayFormat.formatBytes(latestView.history().trash().bytes())));
+                "Trash size",
+                DisplayFormat.formatBytes(latestView.history().trash().bytes())));
         NodeReport.Disk disk = node.disk();
         if (disk.freeBytes() >= 0) {
             rows.add(new Row(
@@ -91,11 +94,12 @@ public record StatusPage(
         return rows;
     }
 
-    private static List<Row> buildRaftRows(String clusterId, NodeReport node, Optional<ReplicationStatistics> statistics) {
+    private static List<Row> buildRaftRows(
+            String clusterId, NodeReport node, Optional<ReplicationStatistics> statistics) {
         List<Row> rows = new ArrayList<>();
         rows.add(new Row("Role", DisplayFormat.formatRole(node.role()) + (node.isDrained() ? ", drained" : "")));
-        rows.add(
-                new Row("Ready", node.notReadyReason().map(reason -> "no: " + reason).orElse("yes")));
+        rows.add(new Row(
+                "Ready", node.notReadyReason().map(reason -> "no: " + reason).orElse("yes")));
         rows.add(new Row("Leader", node.leader().map(NodeId::name).orElse("none known")));
         rows.add(new Row(
                 "Members",
@@ -114,11 +118,15 @@ public record StatusPage(
                     DisplayFormat.formatCount(stats.commits())
                             + (stats.commits() == 0
                                     ? ""
-                                    : ", " + DisplayFormat.formatLatency(meanDuration(stats.commitTime(), stats.commits())) + " each")));
+                                    : ", "
+                                            + DisplayFormat.formatLatency(
+                                                    meanDuration(stats.commitTime(), stats.commits()))
+                                            + " each")));
             rows.add(new Row(
                     "Log writes synced to disk",
-                    DisplayFormat.formatCount(stats.logSyncs()) + ", median " + DisplayFormat.formatLatency(stats.logSyncMedian())
-                            + ", p99 " + DisplayFormat.formatLatency(stats.logSyncP99())));
+                    DisplayFormat.formatCount(stats.logSyncs()) + ", median "
+                            + DisplayFormat.formatLatency(stats.logSyncMedian()) + ", p99 "
+                            + DisplayFormat.formatLatency(stats.logSyncP99())));
         });
         return rows;
     }

@@ -113,8 +113,9 @@ public record TimelineView(List<PastRun> runs) {
     }
 
     /**
-     * Returns true if the streak of missed runs that starts at {@code firstMissed} may be longer than the timeline shows. The
-     * streak may predate the timeline, and a failed run in the timeline hides which other checks missed that run.
+     * Returns true if the streak of missed runs that starts at {@code firstMissed} may be longer than the timeline
+     * shows. The streak may predate the timeline, and a failed run in the timeline hides which other checks missed that
+     * run.
      */
     private boolean isStreakPossiblyLonger(PastRun firstMissed) {
         int position = runs.indexOf(firstMissed);
@@ -168,16 +169,20 @@ public record TimelineView(List<PastRun> runs) {
         for (PastRun run : runs) {
             int height = run.duration()
                     .filter(unused -> longestMillis > 0)
-                    .map(duration ->
-                            (int) Math.max(BAR_HEIGHT_MIN, Math.round(BAR_HEIGHT_MAX * (double) duration.toMillis() / longestMillis)))
+                    .map(duration -> (int) Math.max(
+                            BAR_HEIGHT_MIN, Math.round(BAR_HEIGHT_MAX * (double) duration.toMillis() / longestMillis)))
                     .orElse(DEFAULT_BAR_HEIGHT);
-            String title =
-                    DisplayFormat.formatTimeToSecond(run.time()) + ": " + run.result().lowerCaseName()
-                            + run.duration()
-                                    .map(duration -> " after " + Units.formatDuration(duration))
-                                    .orElse("")
-                            + (run.reason().isEmpty() ? "" : ", " + DisplayFormat.truncate(run.reason(), 100));
-            bars.add(new Bar(run.result().lowerCaseName(), 10 * (RunHistory.RUNS_MAX - runs.size() + bars.size()), height, title));
+            String title = DisplayFormat.formatTimeToSecond(run.time()) + ": "
+                    + run.result().lowerCaseName()
+                    + run.duration()
+                            .map(duration -> " after " + Units.formatDuration(duration))
+                            .orElse("")
+                    + (run.reason().isEmpty() ? "" : ", " + DisplayFormat.truncate(run.reason(), 100));
+            bars.add(new Bar(
+                    run.result().lowerCaseName(),
+                    10 * (RunHistory.RUNS_MAX - runs.size() + bars.size()),
+                    height,
+                    title));
         }
         return bars;
     }
@@ -211,8 +216,11 @@ public record TimelineView(List<PastRun> runs) {
             return "";
         }
         Duration last = successDurations.get(successDurations.size() - 1);
-        Duration earlierMedian =
-                successDurations.stream().limit((successDurations.size() + 1) / 2).sorted().toList().get((successDurations.size() - 1) / 4);
+        Duration earlierMedian = successDurations.stream()
+                .limit((successDurations.size() + 1) / 2)
+                .sorted()
+                .toList()
+                .get((successDurations.size() - 1) / 4);
         boolean hasChanged = successDurations.size() > 2
                 && last.minus(earlierMedian)
                                 .abs()
@@ -222,7 +230,8 @@ public record TimelineView(List<PastRun> runs) {
         return (isLastRunOk ? "took " : "last success took ")
                 + Units.formatDuration(last)
                 + (hasChanged
-                        ? (last.compareTo(earlierMedian) > 0 ? ", up from " : ", down from ") + Units.formatDuration(earlierMedian)
+                        ? (last.compareTo(earlierMedian) > 0 ? ", up from " : ", down from ")
+                                + Units.formatDuration(earlierMedian)
                         : "");
     }
 

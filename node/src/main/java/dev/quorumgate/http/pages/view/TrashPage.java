@@ -80,7 +80,8 @@ public record TrashPage(
         }
     }
 
-    public static TrashPage of(String search, TrashQuery.Result matches, long offset, Predicate<GroupingKey> canRestore) {
+    public static TrashPage of(
+            String search, TrashQuery.Result matches, long offset, Predicate<GroupingKey> canRestore) {
         SortedMap<Long, Supplier<Row>> rowsNewestFirst = new TreeMap<>(Comparator.reverseOrder());
         matches.deletions().forEach(each -> rowsNewestFirst.put(each.id(), () -> Row.of(each, canRestore)));
         matches.seriesDeletions().forEach(each -> rowsNewestFirst.put(each.id(), () -> Row.of(each, canRestore)));

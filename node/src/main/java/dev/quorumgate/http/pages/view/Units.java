@@ -28,13 +28,17 @@ public final class Units {
      *     name
      */
     static Optional<String> formatWithUnit(String metricName, String unit, double value) {
-        String suffix = unit.isEmpty() ? metricName.replaceFirst("_(total|sum)$", "").replaceFirst(".*[_.]", "") : unit;
+        String suffix =
+                unit.isEmpty() ? metricName.replaceFirst("_(total|sum)$", "").replaceFirst(".*[_.]", "") : unit;
         double magnitude = Math.abs(value);
-        if (!Double.isFinite(value) || value == 0 || detectTimestamp(metricName, value).isPresent()) {
+        if (!Double.isFinite(value)
+                || value == 0
+                || detectTimestamp(metricName, value).isPresent()) {
             return Optional.empty();
         }
         Optional<String> text = switch (suffix) {
-            case "bytes" -> Optional.of(magnitude).filter(bytes -> bytes >= 1024).map(ByteCount::formatPrecisely);
+            case "bytes" ->
+                Optional.of(magnitude).filter(bytes -> bytes >= 1024).map(ByteCount::formatPrecisely);
             case "seconds" -> formatSeconds(magnitude);
             case "milliseconds", "ms" -> formatSeconds(magnitude / 1000);
             default -> Optional.empty();

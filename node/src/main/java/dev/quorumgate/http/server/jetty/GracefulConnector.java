@@ -43,7 +43,8 @@ public class GracefulConnector extends ServerConnector {
      * @param canKeepAlive returns whether idle connections may stay open between requests
      */
     @SuppressWarnings("this-escape") // Jetty's setter only stores the value
-    public GracefulConnector(Server server, int acceptors, BooleanSupplier canKeepAlive, ConnectionFactory... factories) {
+    public GracefulConnector(
+            Server server, int acceptors, BooleanSupplier canKeepAlive, ConnectionFactory... factories) {
         super(server, CoalescingExecutor.of(server.getThreadPool()), null, null, acceptors, 1, factories);
         this.canKeepAlive = canKeepAlive;
         setShutdownIdleTimeout(STOPPING_IDLE_TIMEOUT.toMillis());
@@ -59,7 +60,12 @@ public class GracefulConnector extends ServerConnector {
             client.setOption(ExtendedSocketOptions.TCP_KEEPIDLE, KEEPALIVE_SECONDS);
         }
         PeekingEndPoint connection = new PeekingEndPoint(
-                client, selector, key, getScheduler(), getExecutor(), () -> !isShutdown() && canKeepAlive.getAsBoolean());
+                client,
+                selector,
+                key,
+                getScheduler(),
+                getExecutor(),
+                () -> !isShutdown() && canKeepAlive.getAsBoolean());
         connection.setIdleTimeout(getIdleTimeout());
         return connection;
     }

@@ -2,8 +2,8 @@ package dev.quorumgate.metrics.parse.openmetrics;
 
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
-import dev.quorumgate.metrics.parse.text.TextScanner;
 import dev.quorumgate.metrics.parse.text.TextElementReader;
+import dev.quorumgate.metrics.parse.text.TextScanner;
 import dev.quorumgate.metrics.parse.text.Token;
 import dev.quorumgate.metrics.parse.text.UnixSeconds;
 import dev.quorumgate.proto.client.Exemplar;

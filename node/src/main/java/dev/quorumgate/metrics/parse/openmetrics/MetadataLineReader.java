@@ -2,8 +2,8 @@ package dev.quorumgate.metrics.parse.openmetrics;
 
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.parse.text.ErrorHints;
-import dev.quorumgate.metrics.parse.text.TextScanner;
 import dev.quorumgate.metrics.parse.text.TextElementReader;
+import dev.quorumgate.metrics.parse.text.TextScanner;
 import dev.quorumgate.metrics.parse.text.Token;
 import java.util.Optional;
 
@@ -56,7 +56,8 @@ final class MetadataLineReader {
         Token token = scanner.readRestOfLine();
         Optional<OpenMetricsType> type = Optional.ofNullable(token.decodeUtf8()).flatMap(OpenMetricsType::of);
         if (type.isEmpty()) {
-            throw scanner.newError("unknown metric type ", token, "types of OpenMetrics are " + OpenMetricsType.formatKeywords());
+            throw scanner.newError(
+                    "unknown metric type ", token, "types of OpenMetrics are " + OpenMetricsType.formatKeywords());
         }
         return type.get();
     }

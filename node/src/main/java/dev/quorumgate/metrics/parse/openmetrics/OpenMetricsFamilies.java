@@ -31,8 +31,8 @@ final class OpenMetricsFamilies implements FamilyResolver<OpenMetricsFamilyBuild
     @Override
     public OpenMetricsFamilyBuilder resolveFamily(String sampleName) throws MalformedPushException {
         // A sample that only lacks its required suffix stays in this family, which reports a specific error.
-        boolean belongsToCurrent =
-                current != null && (current.acceptsSampleName(sampleName) || current.name().equals(sampleName));
+        boolean belongsToCurrent = current != null
+                && (current.acceptsSampleName(sampleName) || current.name().equals(sampleName));
         return current != null && belongsToCurrent ? current : startFamily(sampleName);
     }
 
@@ -42,7 +42,8 @@ final class OpenMetricsFamilies implements FamilyResolver<OpenMetricsFamilyBuild
             return startFamily(name);
         }
         if (current.hasSamples()) {
-            throw scanner.newError("TYPE, HELP and UNIT of metric " + GoQuote.quote(name) + " must come before its samples");
+            throw scanner.newError(
+                    "TYPE, HELP and UNIT of metric " + GoQuote.quote(name) + " must come before its samples");
         }
         return current;
     }

@@ -10,9 +10,9 @@ import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.text.CounterSamples;
 import dev.quorumgate.metrics.parse.text.FamilySamples;
 import dev.quorumgate.metrics.parse.text.HistogramSamples;
-import dev.quorumgate.metrics.parse.text.ScalarSamples;
 import dev.quorumgate.metrics.parse.text.SampleFamilyBuilder;
 import dev.quorumgate.metrics.parse.text.SamplePart;
+import dev.quorumgate.metrics.parse.text.ScalarSamples;
 import dev.quorumgate.metrics.parse.text.SummarySamples;
 import dev.quorumgate.metrics.parse.text.TextScanner;
 import dev.quorumgate.metrics.parse.text.UnixSeconds;
@@ -78,7 +78,8 @@ final class OpenMetricsFamilyBuilder implements SampleFamilyBuilder {
             throw duplicateLineError("UNIT");
         }
         if (!newUnit.isEmpty() && !name.endsWith("_" + newUnit)) {
-            throw scanner.newError("unit " + GoQuote.quote(newUnit) + " is not the suffix of metric name " + quotedName());
+            throw scanner.newError(
+                    "unit " + GoQuote.quote(newUnit) + " is not the suffix of metric name " + quotedName());
         }
         unit = Optional.of(newUnit);
     }
@@ -99,8 +100,8 @@ final class OpenMetricsFamilyBuilder implements SampleFamilyBuilder {
     @Override
     public SamplePart classifySample(String sampleName) throws MalformedPushException {
         return findSamplePart(sampleName)
-                .orElseThrow(() -> scanner.newError("samples of " + describeFamily() + " are named " + type.formatSampleNames(name)
-                        + ", got " + GoQuote.quote(sampleName)));
+                .orElseThrow(() -> scanner.newError("samples of " + describeFamily() + " are named "
+                        + type.formatSampleNames(name) + ", got " + GoQuote.quote(sampleName)));
     }
 
     @Override
@@ -120,7 +121,8 @@ final class OpenMetricsFamilyBuilder implements SampleFamilyBuilder {
     /** Validates a sample against the family's type, and adds the sample. */
     void addSample(SamplePart part, List<Label> labels, double bound, double value) throws MalformedPushException {
         switch (part) {
-            case CREATED -> requireValidValue(UnixSeconds.isInRange(value), "a time in Unix seconds as \"_created\"", value);
+            case CREATED ->
+                requireValidValue(UnixSeconds.isInRange(value), "a time in Unix seconds as \"_created\"", value);
             case VALUE -> checkValue(labels, bound, value);
             case SUM, COUNT -> {
                 // FamilySamples validates these, as for text format 0.0.4.
@@ -144,7 +146,8 @@ final class OpenMetricsFamilyBuilder implements SampleFamilyBuilder {
             case STATESET -> {
                 requireValidValue(value == 0 || value == 1, "the value 0 or 1", value);
                 if (labels.stream().noneMatch(label -> label.name().equals(name))) {
-                    throw scanner.newError(describeFamily() + " needs a label " + quotedName() + " with the name of the state");
+                    throw scanner.newError(
+                            describeFamily() + " needs a label " + quotedName() + " with the name of the state");
                 }
             }
             case HISTOGRAM, GAUGEHISTOGRAM -> requireBoundLabel(bound, "le");
@@ -176,8 +179,8 @@ final class OpenMetricsFamilyBuilder implements SampleFamilyBuilder {
         if (unitless && unit.filter(text -> !text.isEmpty()).isPresent()) {
             throw scanner.newError(describeFamily() + " must not have a unit");
         }
-        FamilyMetadata metadata =
-                new FamilyMetadata(type.storedName(name), type.storedType(), help, unit.filter(text -> !text.isEmpty()));
+        FamilyMetadata metadata = new FamilyMetadata(
+                type.storedName(name), type.storedType(), help, unit.filter(text -> !text.isEmpty()));
         List<PushedFamily> families = new ArrayList<>();
         families.add(new PushedFamily(metadata, samples().buildMetrics()));
         gauges.forEach((gauge, values) -> families.add(new PushedFamily(

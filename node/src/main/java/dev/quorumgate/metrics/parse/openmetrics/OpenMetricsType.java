@@ -64,7 +64,9 @@ enum OpenMetricsType {
 
     /** Returns the type for the lowercase keyword of a TYPE line, or empty if the keyword is unknown. */
     static Optional<OpenMetricsType> of(String keyword) {
-        return Arrays.stream(values()).filter(type -> type.keyword().equals(keyword)).findFirst();
+        return Arrays.stream(values())
+                .filter(type -> type.keyword().equals(keyword))
+                .findFirst();
     }
 
     /** Returns the comma-separated keywords of all types, for error messages. */

@@ -4,8 +4,8 @@ import dev.quorumgate.metrics.format.Decimals;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.parse.text.SeriesParser;
-import dev.quorumgate.metrics.parse.text.TextScanner;
 import dev.quorumgate.metrics.parse.text.TextElementReader;
+import dev.quorumgate.metrics.parse.text.TextScanner;
 
 /**
  * Parses OpenMetrics sample lines: a name, labels, a value, an optional timestamp and an optional exemplar. See

@@ -60,9 +60,9 @@ final class DataPointConverter {
     /** Returns a data point's value, or NaN if it has none, because JavaScript serializes NaN as null. */
     private static double doubleValue(NumberDataPoint point) {
         if (point.hasAsInt()) {
-return (double) point.getAsInt();
-}
-return point.hasAsDouble() ? point.getAsDouble() : Double.NaN;
+            return (double) point.getAsInt();
+        }
+        return point.hasAsDouble() ? point.getAsDouble() : Double.NaN;
     }
 
     /** Returns whether a histogram or summary has observations but no sum. */
@@ -110,7 +110,9 @@ return point.hasAsDouble() ? point.getAsDouble() : Double.NaN;
                 buckets.add(Bucket.newBuilder().setUpperBound(bound).setCumulativeCount(count));
             }
         }
-        count = hasInfBucket ? addCounts(count, point.getBucketCounts(boundCount)) : Math.max(count, addCounts(0, point.getCount()));
+        count = hasInfBucket
+                ? addCounts(count, point.getBucketCounts(boundCount))
+                : Math.max(count, addCounts(0, point.getCount()));
         buckets.add(Bucket.newBuilder().setUpperBound(Double.POSITIVE_INFINITY).setCumulativeCount(count));
 
         for (Exemplar exemplar : OtlpExemplars.convertLatest(point.getExemplarsList(), point.getExemplarsCount())) {
@@ -146,9 +148,13 @@ return point.hasAsDouble() ? point.getAsDouble() : Double.NaN;
                 .setZeroCount(point.getZeroCount())
                 .addAllExemplars(OtlpExemplars.convertLatest(point.getExemplarsList(), NATIVE_EXEMPLARS_MAX));
         long negativeCount = encodeBuckets(
-                countsByBucketIndex(point.getNegative(), scale), histogram::addNegativeSpanBuilder, histogram::addNegativeDelta);
+                countsByBucketIndex(point.getNegative(), scale),
+                histogram::addNegativeSpanBuilder,
+                histogram::addNegativeDelta);
         long positiveCount = encodeBuckets(
-                countsByBucketIndex(point.getPositive(), scale), histogram::addPositiveSpanBuilder, histogram::addPositiveDelta);
+                countsByBucketIndex(point.getPositive(), scale),
+                histogram::addPositiveSpanBuilder,
+                histogram::addPositiveDelta);
         long count = addCounts(addCounts(negativeCount, positiveCount), point.getZeroCount());
         if (count == 0 && point.getCount() != 0) {
             throw new InvalidPointException("has a count, but no observations in its buckets");
@@ -164,13 +170,14 @@ return point.hasAsDouble() ? point.getAsDouble() : Double.NaN;
      * Returns the non-zero counts by Prometheus bucket index. Prometheus indexes a bucket by its upper bound, and OTLP
      * by its lower bound.
      */
-    private static SortedMap<Integer, Long> countsByBucketIndex(ExponentialHistogramDataPoint.Buckets buckets, int scale)
-            throws InvalidPointException {
+    private static SortedMap<Integer, Long> countsByBucketIndex(
+            ExponentialHistogramDataPoint.Buckets buckets, int scale) throws InvalidPointException {
         SortedMap<Integer, Long> counts = new TreeMap<>();
         for (int i = 0; i < buckets.getBucketCountsCount(); i++) {
             if (buckets.getBucketCounts(i) != 0) {
                 long otlpIndex = (long) buckets.getOffset() + i;
-                if (Math.scalb((double) Math.min(Math.abs(otlpIndex), Math.abs(otlpIndex + 1)), -scale) > EXPONENT_MAX) {
+                if (Math.scalb((double) Math.min(Math.abs(otlpIndex), Math.abs(otlpIndex + 1)), -scale)
+                        > EXPONENT_MAX) {
                     throw new InvalidPointException(
                             "has the bucket " + otlpIndex + ", which no number reaches at the scale " + scale);
                 }
@@ -187,7 +194,8 @@ return point.hasAsDouble() ? point.getAsDouble() : Double.NaN;
     }
 
     /** Encodes bucket counts as native histogram spans and deltas, and returns the number of observations. */
-    private static long encodeBuckets(SortedMap<Integer, Long> counts, Supplier<BucketSpan.Builder> spans, LongConsumer deltas)
+    private static long encodeBuckets(
+            SortedMap<Integer, Long> counts, Supplier<BucketSpan.Builder> spans, LongConsumer deltas)
             throws InvalidPointException {
         BucketSpan.Builder span = null;
         int end = 0;

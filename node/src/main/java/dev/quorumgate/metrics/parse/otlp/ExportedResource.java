@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
  * @param attributes the resource attributes
  * @param refused the data points that were rejected during parsing
  * @param fingerprint a hash of the resource and all data points with their timestamps; a retry has the same hash
- * @param hasUniqueContent true if the resource attributes or high-resolution timestamps rule out an identical export from
- *     another process
+ * @param hasUniqueContent true if the resource attributes or high-resolution timestamps rule out an identical export
+ *     from another process
  */
 public record ExportedResource(
         String job,
@@ -44,7 +44,10 @@ public record ExportedResource(
                         ExportedResource::siblingKey,
                         Collectors.mapping(resource -> resource.process.resourceHash(), Collectors.toSet())));
         return resources.stream()
-                .map(resource -> hashesBySiblingKey.getOrDefault(resource.siblingKey(), Set.of()).size() < 2
+                .map(resource -> hashesBySiblingKey
+                                        .getOrDefault(resource.siblingKey(), Set.of())
+                                        .size()
+                                < 2
                         ? resource
                         : new ExportedResource(
                                 resource.job,

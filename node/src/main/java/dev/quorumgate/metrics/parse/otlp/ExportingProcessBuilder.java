@@ -63,7 +63,9 @@ final class ExportingProcessBuilder {
         this.pid = attributeValue(PID);
         this.hasRandomId = RANDOM_ID.matcher(instanceId).find();
         this.hasUniqueName = hasRandomId
-                || (!pid.isEmpty() && HOST_ATTRIBUTES.stream().anyMatch(key -> !attributeValue(key).isEmpty()));
+                || (!pid.isEmpty()
+                        && HOST_ATTRIBUTES.stream()
+                                .anyMatch(key -> !attributeValue(key).isEmpty()));
         // A scraping collector copies its target's attributes, and adds the target's URL scheme.
         this.isScraped = !(attributeValue("url.scheme") + attributeValue("http.scheme")).isEmpty();
     }
@@ -95,7 +97,8 @@ final class ExportingProcessBuilder {
         hasCumulativeSums |= temporality == Temporality.CUMULATIVE;
         lacksStart |= temporality == Temporality.CUMULATIVE && start == 0;
         while (start % resolutionNanos != 0 || pointKey.timeNanos() % resolutionNanos != 0) {
-            resolutionNanos = resolutionNanos == SECOND ? MILLISECOND : resolutionNanos == MILLISECOND ? WINDOWS_TICK : 1;
+            resolutionNanos =
+                    resolutionNanos == SECOND ? MILLISECOND : resolutionNanos == MILLISECOND ? WINDOWS_TICK : 1;
         }
         if (temporality == Temporality.DELTA) {
             deltaStart = Math.min(deltaStart, start == 0 ? pointKey.timeNanos() : start);
@@ -111,7 +114,9 @@ final class ExportingProcessBuilder {
      * timestamps are rounded to seconds.
      */
     boolean hasUniqueContent() {
-        return hasUniqueName || resolutionNanos < MILLISECOND || (!instanceId.isEmpty() && (resolutionNanos < SECOND || deltaEnd == Long.MAX_VALUE));
+        return hasUniqueName
+                || resolutionNanos < MILLISECOND
+                || (!instanceId.isEmpty() && (resolutionNanos < SECOND || deltaEnd == Long.MAX_VALUE));
     }
 
     /**
@@ -130,7 +135,8 @@ final class ExportingProcessBuilder {
         }
         // Cron starts many processes in the same second. With a finer clock, the state machine warns only on an actual
         // collision.
-        boolean isAmbiguous = (hasCumulativeSums && resolutionNanos == SECOND && !hasUniqueContent()) || (lacksStart && !hasUniqueName);
+        boolean isAmbiguous = (hasCumulativeSums && resolutionNanos == SECOND && !hasUniqueContent())
+                || (lacksStart && !hasUniqueName);
         return new ExportingProcess(
                 buildLookupKeys(Hash64.of(job), nameHash),
                 resourceHash,
@@ -146,7 +152,8 @@ final class ExportingProcessBuilder {
                 isCumulative ? cumulativeStart : Math.min(deltaStart, latestTime),
                 latestTime,
                 traits,
-                Warning.mergeByKind(warnings, isAmbiguous ? List.of(new Warning(Warning.Kind.AMBIGUOUS, "")) : List.of()));
+                Warning.mergeByKind(
+                        warnings, isAmbiguous ? List.of(new Warning(Warning.Kind.AMBIGUOUS, "")) : List.of()));
     }
 
     private int hashParentPid() {
@@ -158,7 +165,8 @@ final class ExportingProcessBuilder {
         return switch (trait) {
             case NAMED -> hasUniqueName || !instanceId.isEmpty();
             case UNIQUE -> hasUniqueName;
-            case CERTAIN -> hasRandomId || (!instanceId.isEmpty() && resolutionNanos < MILLISECOND && hasTrait(Trait.CUMULATIVE));
+            case CERTAIN ->
+                hasRandomId || (!instanceId.isEmpty() && resolutionNanos < MILLISECOND && hasTrait(Trait.CUMULATIVE));
             case CUMULATIVE -> cumulativeStart != Long.MAX_VALUE;
             case SIBLING -> false;
             case NANOSECONDS -> resolutionNanos == 1 && cumulativeStart % MICROSECOND != 0;

@@ -50,7 +50,9 @@ final class OtlpAttributes {
         return hash;
     }
 
-    /** Returns a 16-bit key hash followed by a 16-bit value hash, as stored in {@link ExportingProcess#attributeHashes}. */
+    /**
+     * Returns a 16-bit key hash followed by a 16-bit value hash, as stored in {@link ExportingProcess#attributeHashes}.
+     */
     static int shortHash(KeyValue attribute) {
         return shortHash(attribute.getKey(), formatValue(attribute.getValue()));
     }

@@ -62,7 +62,8 @@ final class OtlpJson {
             String line =
                     e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
             throw new MalformedPushException("the body is not valid JSON" + line + ": "
-                    + truncateForError(e.getOriginalMessage().replaceFirst("(?s)(: enable `| \\(not recognized as one).*", "")));
+                    + truncateForError(
+                            e.getOriginalMessage().replaceFirst("(?s)(: enable `| \\(not recognized as one).*", "")));
         }
         return request.build();
     }
@@ -192,7 +193,8 @@ final class OtlpJson {
 
     private MalformedPushException unexpectedValueError(String expected) {
         String path = json.streamReadContext().pathAsPointer().toString();
-        return new MalformedPushException((path.isEmpty() ? "the body" : truncateForError(path)) + ": expected " + expected);
+        return new MalformedPushException(
+                (path.isEmpty() ? "the body" : truncateForError(path)) + ": expected " + expected);
     }
 
     private static String truncateForError(String text) {

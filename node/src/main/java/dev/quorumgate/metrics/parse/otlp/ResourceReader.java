@@ -78,7 +78,8 @@ final class ResourceReader {
         for (ScopeMetrics scope : resourceMetrics.getScopeMetricsList()) {
             long scopeHash = Hash64.mix(Hash64.of(scope.getScope().toByteArray()), Hash64.of(scope.getSchemaUrl()));
             boolean isFlink = scope.getScope().getName().endsWith(FLINK_SCOPE);
-            scope.getMetricsList().forEach(metric -> reader.readMetric(metric, scopeHash, isFlink && metric.hasSummary()));
+            scope.getMetricsList()
+                    .forEach(metric -> reader.readMetric(metric, scopeHash, isFlink && metric.hasSummary()));
         }
         return new ExportedResource(
                 Utf16.truncate(reader.job, NAME_LENGTH_MAX),
@@ -116,7 +117,8 @@ final class ResourceReader {
         List<ExportedFamily.Point> validPoints = new ArrayList<>();
         points.forEachOrdered(point -> {
             try {
-                ExportedFamily.Point converted = convertPoint(point, metricHash, encodeValue(point, metadata, temporality.orElseThrow()));
+                ExportedFamily.Point converted =
+                        convertPoint(point, metricHash, encodeValue(point, metadata, temporality.orElseThrow()));
                 process.recordPoint(converted.key(), temporality.orElseThrow(), !metric.hasGauge() && !isLastValue);
                 validPoints.add(converted);
             } catch (InvalidPointException e) {
@@ -145,7 +147,8 @@ final class ResourceReader {
         refused = refused.plus(pointCount, "the metric \"" + Utf16.truncate(metric.getName(), 100) + "\" " + reason);
     }
 
-    private byte[] encodeValue(Point point, FamilyMetadata metadata, Temporality temporality) throws InvalidPointException {
+    private byte[] encodeValue(Point point, FamilyMetadata metadata, Temporality temporality)
+            throws InvalidPointException {
         if (!point.hasValue()) {
             return ExportedFamily.staleMarker();
         }
@@ -192,7 +195,8 @@ final class ResourceReader {
                         metric.getUnit(),
                         type == MetricType.COUNTER ? "total" : isRatio ? "ratio" : ""),
                 type,
-                Optional.of(Utf16.truncate(metric.getDescription(), HELP_LENGTH_MAX)).filter(help -> !help.isEmpty()),
+                Optional.of(Utf16.truncate(metric.getDescription(), HELP_LENGTH_MAX))
+                        .filter(help -> !help.isEmpty()),
                 Optional.empty());
     }
 
@@ -209,7 +213,8 @@ final class ResourceReader {
                                 ? Temporality.CURRENT
                                 : declared);
             case HISTOGRAM -> toTemporality(metric.getHistogram().getAggregationTemporality());
-            case EXPONENTIAL_HISTOGRAM -> toTemporality(metric.getExponentialHistogram().getAggregationTemporality());
+            case EXPONENTIAL_HISTOGRAM ->
+                toTemporality(metric.getExponentialHistogram().getAggregationTemporality());
             case SUMMARY ->
                 Optional.of(
                         pointsOf(metric).allMatch(ResourceReader::coversAlignedInterval)
@@ -225,7 +230,10 @@ final class ResourceReader {
      */
     private static boolean coversAlignedInterval(Point point) {
         long step = point.timeNanos - point.startNanos;
-        return point.startNanos > 0 && step > 0 && step % ExportingProcessBuilder.SECOND == 0 && point.startNanos % step == 0;
+        return point.startNanos > 0
+                && step > 0
+                && step % ExportingProcessBuilder.SECOND == 0
+                && point.startNanos % step == 0;
     }
 
     private static Optional<Temporality> toTemporality(AggregationTemporality declared) {
@@ -240,7 +248,8 @@ final class ResourceReader {
         return switch (metric.getDataCase()) {
             case GAUGE -> wrapNumberPoints(metric.getGauge().getDataPointsList(), false);
             case SUM ->
-                wrapNumberPoints(metric.getSum().getDataPointsList(), metric.getSum().getIsMonotonic());
+                wrapNumberPoints(
+                        metric.getSum().getDataPointsList(), metric.getSum().getIsMonotonic());
             case HISTOGRAM ->
                 metric.getHistogram().getDataPointsList().stream()
                         .map(p -> new Point(

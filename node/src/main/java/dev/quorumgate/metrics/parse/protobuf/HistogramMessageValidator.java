@@ -150,7 +150,8 @@ final class HistogramMessageValidator {
     }
 
     private @Nullable String validateSampleCount() {
-        long bucketTotal = Counts.saturatedAdd(Counts.saturatedAdd(negative.observationCount(), positive.observationCount()), zeroCount);
+        long bucketTotal = Counts.saturatedAdd(
+                Counts.saturatedAdd(negative.observationCount(), positive.observationCount()), zeroCount);
         int comparison = Long.compareUnsigned(bucketTotal, count);
         // A NaN observation increments the count, but no bucket.
         if (comparison == 0 || (comparison < 0 && Double.isNaN(sum))) {

@@ -59,7 +59,9 @@ public final class MetricMessageReader {
         error = null;
         int outerEnd = reader.enterDelimited();
         int copiedUpTo = reader.position();
-        for (int fieldStart = copiedUpTo, tag = reader.nextTag(); tag != 0; fieldStart = reader.position(), tag = reader.nextTag()) {
+        for (int fieldStart = copiedUpTo, tag = reader.nextTag();
+                tag != 0;
+                fieldStart = reader.position(), tag = reader.nextTag()) {
             if (tag == LABEL) {
                 valueBuffer.write(body, copiedUpTo, fieldStart - copiedUpTo);
                 readLabel();

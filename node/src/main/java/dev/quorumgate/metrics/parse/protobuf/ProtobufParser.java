@@ -69,7 +69,8 @@ public final class ProtobufParser {
                 PushedFamily parsedFamily = parseFamily();
                 families.put(parsedFamily.name(), parsedFamily);
             } catch (WireFormatException e) {
-                throw new MalformedPushException("proto: cannot parse invalid wire-format data", describePosition(messageNumber));
+                throw new MalformedPushException(
+                        "proto: cannot parse invalid wire-format data", describePosition(messageNumber));
             } catch (MalformedPushException e) {
                 throw e.withDetail(describePosition(messageNumber));
             }
@@ -91,8 +92,8 @@ public final class ProtobufParser {
     }
 
     /**
-     * Describes the parser's position for an error message, such as {@code messageNumber 2 ("m"), metric 5, before byte 123
-     * of the decoded body}.
+     * Describes the parser's position for an error message, such as {@code messageNumber 2 ("m"), metric 5, before byte
+     * 123 of the decoded body}.
      */
     private String describePosition(int messageNumber) {
         return "message " + messageNumber + (familyName.isEmpty() ? "" : " (" + GoQuote.quote(familyName) + ")")
@@ -152,8 +153,8 @@ public final class ProtobufParser {
     private String readString(String fieldName, String metricName) throws WireFormatException, MalformedPushException {
         String text = reader.readString();
         if (text == null) {
-            throw new MalformedPushException(
-                    fieldName + " of metric " + GoQuote.quote(metricName) + " is not UTF-8: " + reader.quoteLastString());
+            throw new MalformedPushException(fieldName + " of metric " + GoQuote.quote(metricName) + " is not UTF-8: "
+                    + reader.quoteLastString());
         }
         return text;
     }

@@ -75,7 +75,8 @@ public final class CommentLineParser {
             throw scanner.newError(
                     "invalid comment ",
                     keyword,
-                    ConfusableCharacters.findHint(String.valueOf(keyword.decodeUtf8())).orElse(""));
+                    ConfusableCharacters.findHint(String.valueOf(keyword.decodeUtf8()))
+                            .orElse(""));
         }
     }
 
@@ -144,7 +145,8 @@ public final class CommentLineParser {
             throw scanner.newError(
                     "second TYPE line for metric name " + GoQuote.quote(family.name())
                             + ", or TYPE reported after samples",
-                    "it is " + family.type().lowerCaseName() + " in the lines above, and " + type.lowerCaseName() + " here");
+                    "it is " + family.type().lowerCaseName() + " in the lines above, and " + type.lowerCaseName()
+                            + " here");
         }
         scanner.cacheLine(lineCache, new Declaration(name, null, type));
     }
@@ -154,7 +156,8 @@ public final class CommentLineParser {
      * the family has a conflicting type.
      */
     private boolean tryDeclareType(TextFamilyBuilder family, MetricType type) {
-        if (family.isLateTypeDeclaration(type) || (!family.hasSamples() && families.hasUntypedComponents(family.name(), type))) {
+        if (family.isLateTypeDeclaration(type)
+                || (!family.hasSamples() && families.hasUntypedComponents(family.name(), type))) {
             families.requestReparse();
         } else if (family.canDeclareType(type)) {
             family.declareType(type);

@@ -57,6 +57,9 @@ final class ConfusableCharacters {
 
     private static String formatHint(char character) {
         return "this is the character U+%04X (%s), probably copied from a web page or a document; write %s instead"
-                .formatted((int) character, Character.getName(character).toLowerCase(Locale.ROOT), REPLACEMENTS.get(character));
+                .formatted(
+                        (int) character,
+                        Character.getName(character).toLowerCase(Locale.ROOT),
+                        REPLACEMENTS.get(character));
     }
 }

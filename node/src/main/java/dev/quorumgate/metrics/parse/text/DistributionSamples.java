@@ -70,8 +70,8 @@ abstract sealed class DistributionSamples implements FamilySamples permits Summa
 
     private void addValue(DistributionBuilder metric, double bound, double value) throws MalformedPushException {
         if (!metric.addValue(bound, value)) {
-            throw scanner.newError("second sample with '" + boundLabel + "' label \"" + Decimals.format(bound) + "\" for "
-                    + describeFamily() + " " + Label.format(metric.labels()));
+            throw scanner.newError("second sample with '" + boundLabel + "' label \"" + Decimals.format(bound)
+                    + "\" for " + describeFamily() + " " + Label.format(metric.labels()));
         }
     }
 

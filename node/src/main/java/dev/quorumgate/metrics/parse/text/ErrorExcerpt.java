@@ -35,7 +35,8 @@ final class ErrorExcerpt {
         }
         String prefix = "line " + line + ", column " + column + ": ";
         String visibleBefore = truncateStart(before);
-        return prefix + visibleBefore + truncateEnd(after) + "\n" + " ".repeat(prefix.length() + countCodePoints(visibleBefore)) + "^";
+        return prefix + visibleBefore + truncateEnd(after) + "\n"
+                + " ".repeat(prefix.length() + countCodePoints(visibleBefore)) + "^";
     }
 
     /**

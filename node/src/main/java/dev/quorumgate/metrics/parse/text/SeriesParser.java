@@ -92,7 +92,8 @@ public final class SeriesParser<F extends SampleFamilyBuilder> {
             } else if (expectsName) {
                 readNameInBraces(token);
             } else {
-                throw scanner.newError("expected '=' after label name, found " + quoteCurrentByte(), ErrorHints.PLAIN_NAMES);
+                throw scanner.newError(
+                        "expected '=' after label name, found " + quoteCurrentByte(), ErrorHints.PLAIN_NAMES);
             }
             if (scanner.peek() == ',') {
                 scanner.skipByte();
@@ -115,7 +116,8 @@ public final class SeriesParser<F extends SampleFamilyBuilder> {
             throw scanner.newError("multiple metric names for metric " + quotedName());
         }
         if (!isAtLabelEnd()) {
-            throw scanner.newError("unexpected end of metric name " + quoteCurrentByte(), ErrorHints.forByteAfterName(scanner.peek()));
+            throw scanner.newError(
+                    "unexpected end of metric name " + quoteCurrentByte(), ErrorHints.forByteAfterName(scanner.peek()));
         }
         selectFamily(elements.toMetricName(token));
         for (Label label : labels) {

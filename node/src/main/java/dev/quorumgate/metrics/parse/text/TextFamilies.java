@@ -49,7 +49,8 @@ final class TextFamilies implements FamilyResolver<TextFamilyBuilder> {
      */
     boolean hasUntypedComponents(String name, MetricType type) {
         return (type.hasSumAndCount()
-                        && (hasUntypedSamples(name + SamplePart.SUM_SUFFIX) || hasUntypedSamples(name + SamplePart.COUNT_SUFFIX)))
+                        && (hasUntypedSamples(name + SamplePart.SUM_SUFFIX)
+                                || hasUntypedSamples(name + SamplePart.COUNT_SUFFIX)))
                 || (type.hasBuckets() && hasUntypedSamples(name + SamplePart.BUCKET_SUFFIX));
     }
 

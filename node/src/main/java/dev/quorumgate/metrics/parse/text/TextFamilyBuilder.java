@@ -61,7 +61,9 @@ public final class TextFamilyBuilder implements SampleFamilyBuilder {
         return type == MetricType.UNTYPED && hasSamples() && !declared.isScalar();
     }
 
-    /** Applies a TYPE line, whose type must satisfy {@link #canDeclareType}. Declaring the family untyped has no effect. */
+    /**
+     * Applies a TYPE line, whose type must satisfy {@link #canDeclareType}. Declaring the family untyped has no effect.
+     */
     void declareType(MetricType declared) {
         type = declared == MetricType.UNTYPED ? type : declared;
     }

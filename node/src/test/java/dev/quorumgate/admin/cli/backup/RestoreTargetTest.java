@@ -52,7 +52,8 @@ class RestoreTargetTest {
 
     @Test
     void listsServiceFlagsThatMustChange() throws IOException {
-        assertThat(resolveTarget(MEMBER_FLAGS + " --cluster.join=127.0.0.1", "", "n1=x").requiredServiceChanges())
+        assertThat(resolveTarget(MEMBER_FLAGS + " --cluster.join=127.0.0.1", "", "n1=x")
+                        .requiredServiceChanges())
                 .containsExactly(
                         "set --cluster.node-id=n1",
                         "set --cluster.initial-members=n1=x:9191:9192",
@@ -69,7 +70,8 @@ class RestoreTargetTest {
     void reportsMisspelledServiceFlag() throws IOException {
         String typo = "--cluster.initial-member=a,b,c";
 
-        assertThatThrownBy(() -> resolveTarget(typo, "", "")).hasMessageContaining("did you mean --cluster.initial-members");
+        assertThatThrownBy(() -> resolveTarget(typo, "", ""))
+                .hasMessageContaining("did you mean --cluster.initial-members");
         assertThat(resolveTarget(typo, "/rehearsal", "").requiredServiceChanges())
                 .singleElement()
                 .asString()

@@ -28,7 +28,9 @@ class AccessCheckTest {
 
     @Test
     void skipsMembersOnEarlierVersion() {
-        assertThat(runCheck(memberReply("n1", "etl").addAccessUsers("etl"), memberReply("n2").clearLogins()))
+        assertThat(runCheck(
+                        memberReply("n1", "etl").addAccessUsers("etl"),
+                        memberReply("n2").clearLogins()))
                 .containsExactly("OK cluster: n1 has basic auth for \"etl\"");
     }
 

@@ -53,7 +53,8 @@ class ScrapeConfigCheckTest {
 
     @Test
     void acceptsPushgatewayConfigForSingleNode() {
-        assertThat(runCheck(PUSHGATEWAY_CONFIG, new ScrapeConfigCheck.ScrapedCluster(Set.of("127.0.0.1"), 1, List.of())))
+        assertThat(runCheck(
+                        PUSHGATEWAY_CONFIG, new ScrapeConfigCheck.ScrapedCluster(Set.of("127.0.0.1"), 1, List.of())))
                 .containsExactly("OK: no common error found");
     }
 
@@ -137,7 +138,10 @@ class ScrapeConfigCheckTest {
     void onlyCertificateIdentifiesUserWithoutBasicAuth() throws Exception {
         ScrapeAuthCheck access = new ScrapeAuthCheck(false, Set.of(), RulesParser.parse(ACCESS));
 
-        assertThat(runCheck(configWithJobSetting("basic_auth: {username: prometheus, password: secret}"), THREE_NODES, access))
+        assertThat(runCheck(
+                        configWithJobSetting("basic_auth: {username: prometheus, password: secret}"),
+                        THREE_NODES,
+                        access))
                 .hasSize(2)
                 .allMatch(each -> each.startsWith("ERROR: an anonymous client lacks the permission"));
         assertThat(runCheck(configWithJobSetting("tls_config: {cert_file: prometheus.crt}"), THREE_NODES, access))
@@ -148,8 +152,10 @@ class ScrapeConfigCheckTest {
     void reportsPlaintextScrapeJobWhenNodesUseTls() {
         ScrapeAuthCheck access = new ScrapeAuthCheck(true, Set.of(), Rules.NONE);
 
-        assertThat(runCheck(RECOMMENDED_CONFIG, THREE_NODES, access)).containsExactly("ERROR: the nodes use TLS, and the job does not");
-        assertThat(runCheck(configWithJobSetting("scheme: https"), THREE_NODES, access)).containsExactly("OK: no common error found");
+        assertThat(runCheck(RECOMMENDED_CONFIG, THREE_NODES, access))
+                .containsExactly("ERROR: the nodes use TLS, and the job does not");
+        assertThat(runCheck(configWithJobSetting("scheme: https"), THREE_NODES, access))
+                .containsExactly("OK: no common error found");
     }
 
     private static String configWithJobSetting(String setting) {
@@ -160,7 +166,8 @@ class ScrapeConfigCheckTest {
         return runCheck(text, cluster, ScrapeAuthCheck.UNRESTRICTED);
     }
 
-    private static List<String> runCheck(String text, ScrapeConfigCheck.ScrapedCluster cluster, ScrapeAuthCheck access) {
+    private static List<String> runCheck(
+            String text, ScrapeConfigCheck.ScrapedCluster cluster, ScrapeAuthCheck access) {
         Findings findings = new Findings();
         ScrapeConfigCheck.run(text, cluster, access, findings);
         findings.toList().stream()

@@ -73,8 +73,10 @@ class UnreachableMemberFindingsTest {
         assertThat(unreachable.tryAttributeEndpointFailure("127.0.0.3:9192")).isTrue();
         assertThat(unreachable.tryAttributeEndpointFailure("127.0.0.3:9193")).isFalse();
         assertThat(unreachable.tryAttributeEndpointFailure("127.0.0.2:9192")).isFalse();
-        assertThat(unreachable.tryAttributeUrlFailure("http://127.0.0.3:9091", "127.0.0.3")).isTrue();
-        assertThat(unreachable.tryAttributeUrlFailure("http://127.0.0.2:9091", "127.0.0.2")).isFalse();
+        assertThat(unreachable.tryAttributeUrlFailure("http://127.0.0.3:9091", "127.0.0.3"))
+                .isTrue();
+        assertThat(unreachable.tryAttributeUrlFailure("http://127.0.0.2:9091", "127.0.0.2"))
+                .isFalse();
     }
 
     @Test

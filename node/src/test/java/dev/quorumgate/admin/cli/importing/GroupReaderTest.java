@@ -63,7 +63,8 @@ class GroupReaderTest {
     @Test
     void skipsAndReportsConcurrentlyChangedNativeHistogram() throws Exception {
         List<PushgatewayGroup> groups = readGroups(
-                scrapeIndex(), groupJson("n", "HISTOGRAM", "\"buckets\":[[0,\"1\",\"2\",\"3\"]],\"count\":\"3\",\"sum\":\"4\""));
+                scrapeIndex(),
+                groupJson("n", "HISTOGRAM", "\"buckets\":[[0,\"1\",\"2\",\"3\"]],\"count\":\"3\",\"sum\":\"4\""));
 
         assertThat(groups.get(0).families()).isEmpty();
         assertThat(warnings.count(LossKind.HISTOGRAMS)).isEqualTo(1);
@@ -79,10 +80,12 @@ class GroupReaderTest {
                         "\"buckets\":{\"+Inf\":\"18446744073709551615\",\"0.1\":\"1.5\"},"
                                 + "\"count\":\"18446744073709551615\",\"sum\":\"NaN\""));
 
-        assertThat(firstMetricOfOnlyGroup(groups).getHistogram().getSampleCount()).isEqualTo(-1L);
+        assertThat(firstMetricOfOnlyGroup(groups).getHistogram().getSampleCount())
+                .isEqualTo(-1L);
         assertThat(firstMetricOfOnlyGroup(groups).getHistogram().getBucket(0).getCumulativeCountFloat())
                 .isEqualTo(1.5);
-        assertThat(firstMetricOfOnlyGroup(groups).getHistogram().getBucket(1).getUpperBound()).isInfinite();
+        assertThat(firstMetricOfOnlyGroup(groups).getHistogram().getBucket(1).getUpperBound())
+                .isInfinite();
         assertThat(firstMetricOfOnlyGroup(groups).getHistogram().getSampleSum()).isNaN();
     }
 
@@ -106,7 +109,8 @@ class GroupReaderTest {
 
     @Test
     void rejectsMalformedApiResponses() {
-        assertThatThrownBy(() -> readGroups(scrapeIndex(), "{\"labels\":{\"job\":\"\"}}")).hasMessageContaining("job");
+        assertThatThrownBy(() -> readGroups(scrapeIndex(), "{\"labels\":{\"job\":\"\"}}"))
+                .hasMessageContaining("job");
         assertThatThrownBy(() -> readGroups(scrapeIndex(), "[]")).hasMessageContaining("not a JSON object");
         assertThatThrownBy(() -> readGroups(scrapeIndex(), groupJson("x", "COUNTER", "\"value\":\"many\"")))
                 .hasMessageContaining("\"many\"");
@@ -133,8 +137,8 @@ class GroupReaderTest {
     }
 
     private static String groupJson(String name, String type, String value) {
-        return "{\"labels\":{\"job\":\"j\"},\"last_push_successful\":true,\"" + name + "\":" + familyJson(type, value) + ","
-                + TIMES + "}";
+        return "{\"labels\":{\"job\":\"j\"},\"last_push_successful\":true,\"" + name + "\":" + familyJson(type, value)
+                + "," + TIMES + "}";
     }
 
     private static String familyJson(String type, String value) {

@@ -8,8 +8,9 @@ import org.junit.jupiter.api.Test;
 class TableRendererTest {
     @Test
     void indentsMultilineValuesAndEscapesNewlinesInRows() {
-        Report report =
-                new Report().addField("text", Cell.of("an error\nm x\u001b\n  ^")).addField("series", Cell.of(0));
+        Report report = new Report()
+                .addField("text", Cell.of("an error\nm x\u001b\n  ^"))
+                .addField("series", Cell.of(0));
         report.addSection("jobs").addColumn("job").addRow(Cell.of("a\nb"));
 
         assertThat(TableRenderer.write(report, false).lines())

@@ -42,7 +42,14 @@ class TlsCommandsTest {
     @Test
     void nodeCertificateIsValidForAllHostNames() throws Exception {
         String longName = "a".repeat(63) + ".example";
-        assertThat(runTls(ExitCode.DONE, "node", "host1", "10.0.0.2", "fd00::3", longName, "--san=*.example.net,10.0.0.9"))
+        assertThat(runTls(
+                        ExitCode.DONE,
+                        "node",
+                        "host1",
+                        "10.0.0.2",
+                        "fd00::3",
+                        longName,
+                        "--san=*.example.net,10.0.0.9"))
                 .contains("--cluster.tls-dir", "--dir='" + directory + "'");
 
         for (String host : List.of("host1", "10.0.0.2", "fd00::3", longName)) {

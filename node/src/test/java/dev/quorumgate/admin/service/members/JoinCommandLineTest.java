@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class JoinCommandLineTest {
     @Test
     void newNodeInheritsLeaderFlagsExceptIdentityAndDataPaths() throws InvalidConfigException {
-        assertThat(buildJoinCommand("h4", "--web.config.file=/etc/my web.yml", "--storage.path=/d", "--persistence.file=/d/pg"))
+        assertThat(buildJoinCommand(
+                        "h4", "--web.config.file=/etc/my web.yml", "--storage.path=/d", "--persistence.file=/d/pg"))
                 .isEqualTo("quorumgate serve --cluster.node-id=n4 --cluster.join=h1:2"
                         + " --cluster.advertise-address=h4:7 --admin.advertise-address=h4:8"
                         + " '--web.config.file=/etc/my web.yml' --limit.groups=5 --storage.path=EMPTY_FOLDER");
@@ -33,7 +34,8 @@ class JoinCommandLineTest {
             h4 | --web.external-url=https://h1/pg         | --web.external-url=https://h4/pg
             h4 | --web.external-url=https://u:p@balancer/ | --web.external-url=https://balancer/
             """)
-    void rewritesHttpAddressesForNewNode(String host, String leaderFlag, String expected) throws InvalidConfigException {
+    void rewritesHttpAddressesForNewNode(String host, String leaderFlag, String expected)
+            throws InvalidConfigException {
         assertThat(buildJoinCommand(host, leaderFlag)).contains(" " + expected + " ");
     }
 
@@ -41,7 +43,8 @@ class JoinCommandLineTest {
         List<String> identity = List.of("--cluster.node-id=n1", "--cluster.initial-members=n1=h1:1:2,n2=h2:1:2");
         NodeConfig leader = NodeConfigReader.read(
                 Stream.concat(identity.stream(), Stream.of(flags)).toList(), Map.of("QUORUMGATE_LIMIT_GROUPS", "5"));
-        return new JoinCommandLine(leader.cluster().self(), leader.displayFlags().flagsForNewMember())
+        return new JoinCommandLine(
+                        leader.cluster().self(), leader.displayFlags().flagsForNewMember())
                 .build(new Member("n4", host, 7, 8), "--cluster.join=h1:2");
     }
 }

@@ -37,8 +37,8 @@ class JoiningNodeFinderTest {
         Context.CancellableContext call = Context.current().withDeadlineAfter(1, TimeUnit.HOURS, scheduler);
         call.cancel(null);
 
-        assertThatThrownBy(() -> call.call(
-                        () -> finder.awaitNode(N4, TimeUnit.HOURS.toMillis(1), CallDeadline.ofCurrentCall(), List.of())))
+        assertThatThrownBy(() -> call.call(() ->
+                        finder.awaitNode(N4, TimeUnit.HOURS.toMillis(1), CallDeadline.ofCurrentCall(), List.of())))
                 .isInstanceOf(CancellationException.class)
                 .hasMessageContaining("nothing was changed");
     }

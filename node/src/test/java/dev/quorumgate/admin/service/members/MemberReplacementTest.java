@@ -40,7 +40,8 @@ class MemberReplacementTest {
     @Test
     void removesOldMemberFirstIfReplacementHasSameName() {
         for (Predicate<NodeId> healthy : List.<Predicate<NodeId>>of(id -> true, healthyExcept("n2"))) {
-            assertThat(replacementSteps(THREE_VOTERS, N2, NEW_N2, true, healthy)).containsExactly("n1 n3 |", "n1 n2 n3 |");
+            assertThat(replacementSteps(THREE_VOTERS, N2, NEW_N2, true, healthy))
+                    .containsExactly("n1 n3 |", "n1 n2 n3 |");
         }
     }
 
@@ -55,7 +56,8 @@ class MemberReplacementTest {
     void replacesSoleMember() {
         ClusterConfiguration singleVoter = new ClusterConfiguration(7, List.of(N2), List.of());
 
-        assertThat(replacementSteps(singleVoter, N2, N5, true, id -> true)).containsExactly("n2 | n5", "n2 n5 |", "n5 |");
+        assertThat(replacementSteps(singleVoter, N2, N5, true, id -> true))
+                .containsExactly("n2 | n5", "n2 n5 |", "n5 |");
     }
 
     /**
@@ -66,7 +68,8 @@ class MemberReplacementTest {
         for (Member joining : List.of(N5, NEW_N2)) {
             for (Predicate<NodeId> healthy : List.<Predicate<NodeId>>of(id -> true, healthyExcept("n2"))) {
                 ClusterConfiguration current = THREE_VOTERS;
-                ClusterConfiguration target = new MemberReplacement(Optional.of(N2), joining, true).finalConfiguration(current);
+                ClusterConfiguration target =
+                        new MemberReplacement(Optional.of(N2), joining, true).finalConfiguration(current);
                 for (int i = 0; i < 3 && !current.equals(target); i++) {
                     Optional<Member> leaving = Optional.of(N2).filter(current.allMembers()::contains);
                     MemberReplacement resumed = new MemberReplacement(leaving, joining, true);
@@ -92,7 +95,8 @@ class MemberReplacementTest {
             assertThat(current.countChangedVoters(next.get())).isLessThanOrEqualTo(1);
             assertThat(next.get().allMembers().stream().map(Member::name)).doesNotHaveDuplicates();
             current = next.get();
-            steps.add(joinNames(current.voters()) + " |" + (current.nonVoters().isEmpty() ? "" : " " + joinNames(current.nonVoters())));
+            steps.add(joinNames(current.voters()) + " |"
+                    + (current.nonVoters().isEmpty() ? "" : " " + joinNames(current.nonVoters())));
         }
     }
 

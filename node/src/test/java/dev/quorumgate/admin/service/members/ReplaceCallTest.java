@@ -58,8 +58,8 @@ class ReplaceCallTest {
         assertThatThrownBy(() -> replace("n2", address("n5", "n5:1", "n5:2")))
                 .isInstanceOf(UnsafeOperationException.class)
                 .hasMessage("n5 is already a member, so it cannot replace n2")
-                .satisfies(failure ->
-                        assertThat(((UnsafeOperationException) failure).suggestedAlternative()).endsWith("quorumgate member remove n2"));
+                .satisfies(failure -> assertThat(((UnsafeOperationException) failure).suggestedAlternative())
+                        .endsWith("quorumgate member remove n2"));
     }
 
     @Test
@@ -106,7 +106,8 @@ class ReplaceCallTest {
                 .setComing(joining)
                 .build();
         JoinCommandLine joinCommand = new JoinCommandLine(new Member("n1", "host1", 9191, 9192), List.of());
-        ReplaceCall call = new ReplaceCall(cluster, membership, new JoiningNodeFinder(membership, joinCommand, node -> ""));
+        ReplaceCall call =
+                new ReplaceCall(cluster, membership, new JoiningNodeFinder(membership, joinCommand, node -> ""));
         Context.current().withDeadlineAfter(1, TimeUnit.HOURS, scheduler).call(() -> {
             call.replace(request, CallDeadline.ofCurrentCall(), new FlowControlledStream<>(responses));
             return null;

@@ -64,13 +64,16 @@ class LogCheckTest {
     @Test
     void rejectsFlippedBitsInOpenSegment() throws Exception {
         byte[] intact = Files.readAllBytes(openSegment);
-        for (int bit = 0; bit < entryOffsets.get(entryOffsets.size() - 1) * Byte.SIZE; bit += isNearEntryBoundary(bit) ? 1 : STEP) {
+        for (int bit = 0;
+                bit < entryOffsets.get(entryOffsets.size() - 1) * Byte.SIZE;
+                bit += isNearEntryBoundary(bit) ? 1 : STEP) {
             assertRejected(flipBit(intact, bit), "log segment '" + openSegment + "' is damaged at byte ");
         }
     }
 
     private boolean isNearEntryBoundary(int bit) {
-        return entryOffsets.stream().anyMatch(offset -> Math.abs(offset - bit / Byte.SIZE) <= LogSegmentBuffer.CHECKSUM_BYTES);
+        return entryOffsets.stream()
+                .anyMatch(offset -> Math.abs(offset - bit / Byte.SIZE) <= LogSegmentBuffer.CHECKSUM_BYTES);
     }
 
     private static byte[] flipBit(byte[] intact, int bit) {
@@ -88,7 +91,8 @@ class LogCheckTest {
                 byte[] corrupt = intact.clone();
                 ByteBuffer.wrap(corrupt).putShort(entryOffsets.get(entry), (short) random.nextInt());
                 if (!Arrays.equals(corrupt, intact)) {
-                    assertRejected(corrupt, "is damaged at byte " + entryOffsets.get(entry) + ": entry " + (10 + entry));
+                    assertRejected(
+                            corrupt, "is damaged at byte " + entryOffsets.get(entry) + ": entry " + (10 + entry));
                 }
             }
         }
@@ -100,7 +104,8 @@ class LogCheckTest {
         byte[] intact = Files.readAllBytes(closed);
         for (int bit = 0; bit < intact.length * Byte.SIZE; bit += 7) {
             Files.write(closed, flipBit(intact, bit));
-            assertThatThrownBy(this::runLogCheck).hasMessageContaining("log segment '" + closed + "' is damaged at byte ");
+            assertThatThrownBy(this::runLogCheck)
+                    .hasMessageContaining("log segment '" + closed + "' is damaged at byte ");
         }
     }
 
@@ -127,7 +132,8 @@ class LogCheckTest {
 
             byte[] remaining = Files.readAllBytes(openSegment);
             assertThat(Arrays.copyOf(remaining, start)).isEqualTo(Arrays.copyOf(intact, start));
-            assertThat(Arrays.copyOfRange(remaining, start, remaining.length)).isEqualTo(new byte[remaining.length - start]);
+            assertThat(Arrays.copyOfRange(remaining, start, remaining.length))
+                    .isEqualTo(new byte[remaining.length - start]);
         }
     }
 
@@ -158,7 +164,8 @@ class LogCheckTest {
         byte[] intact = Files.readAllBytes(closed);
         for (int length = 0; length < intact.length; length++) {
             Files.write(closed, Arrays.copyOf(intact, length));
-            assertThatThrownBy(this::runLogCheck).hasMessageContaining("log segment '" + closed + "' is damaged at byte ");
+            assertThatThrownBy(this::runLogCheck)
+                    .hasMessageContaining("log segment '" + closed + "' is damaged at byte ");
         }
         Files.write(closed, new byte[intact.length]);
         assertThatThrownBy(this::runLogCheck).hasMessageContaining("it has an invalid segment header");
@@ -197,7 +204,8 @@ class LogCheckTest {
 
         Files.delete(openSegment);
         writeEntries(openSegment, entry(10, 2, 10));
-        assertThatThrownBy(this::runLogCheck).hasMessageContaining("entry 10 has term 2, but the previous entry has term 3");
+        assertThatThrownBy(this::runLogCheck)
+                .hasMessageContaining("entry 10 has term 2, but the previous entry has term 3");
     }
 
     @Test

@@ -17,7 +17,9 @@ class PartiallyDecodedEntryTest {
         PartiallyDecodedEntry entry = PartiallyDecodedEntry.of(invalidDeleteThenWipeEntry(LogFormat.NEWEST));
 
         assertThat(entry.batch().commands()).containsExactly(PartiallyDecodedEntry.NO_OP, new Command.Wipe());
-        assertThat(entry.undecodableCommands()).extracting(PartiallyDecodedEntry.UndecodableCommand::kind).containsExactly("delete");
+        assertThat(entry.undecodableCommands())
+                .extracting(PartiallyDecodedEntry.UndecodableCommand::kind)
+                .containsExactly("delete");
     }
 
     @Test

@@ -105,7 +105,8 @@ class RaftDirectoryTest {
         assertThat(directory.describeMissingFiles(true)).isEmpty();
 
         Files.delete(snapshots);
-        assertThat(directory.describeMissingFiles(true)).contains("'raft/" + CLUSTER + "/current/log_*' and the snapshots");
+        assertThat(directory.describeMissingFiles(true))
+                .contains("'raft/" + CLUSTER + "/current/log_*' and the snapshots");
     }
 
     private Path raftGroupDirectory() {

@@ -137,8 +137,9 @@ class RaftStorageInitializerTest {
     }
 
     private void start(Member self, InitialMembers members) throws IOException {
-        RaftSettings settings =
-                new TestSettings(self, dataDirectory(self)).initialMembers(members).build();
+        RaftSettings settings = new TestSettings(self, dataDirectory(self))
+                .initialMembers(members)
+                .build();
         RaftNode node = new RaftNode(
                 settings,
                 new InProcessPeerLink(nodes),

@@ -72,8 +72,8 @@ class RatisMembershipTest {
         for (String name : List.of("n1", "n2")) {
             cluster.stop(cluster.members().findByName(name).orElseThrow());
             cluster.push();
-            cluster.changeMembership(
-                    cluster.members().withoutMember(cluster.members().findByName(name).orElseThrow()));
+            cluster.changeMembership(cluster.members()
+                    .withoutMember(cluster.members().findByName(name).orElseThrow()));
         }
 
         // Two voters remain, so the quorum needs both.
@@ -104,7 +104,8 @@ class RatisMembershipTest {
         cluster.stop(cluster.members().findByName("n3").orElseThrow());
         Member joining = cluster.startJoiningNode("n3");
 
-        cluster.changeMembership(cluster.members().withoutMember(cluster.members().findByName("n3").orElseThrow()));
+        cluster.changeMembership(cluster.members()
+                .withoutMember(cluster.members().findByName("n3").orElseThrow()));
         cluster.changeMembership(cluster.members().withVoter(joining));
 
         RaftNode node = cluster.node(joining);
@@ -122,13 +123,14 @@ class RatisMembershipTest {
         cluster.stop(leaving);
         // Nothing is written during the move, so the member's log is up to date.
         Member moved = TestSettings.member(before + "~00000001");
-        RaftNode node =
-                cluster.start(new TestSettings(moved, cluster.dataDirectory(leaving)).joinState(RaftSettings.JoinState.MOVING));
+        RaftNode node = cluster.start(
+                new TestSettings(moved, cluster.dataDirectory(leaving)).joinState(RaftSettings.JoinState.MOVING));
         assertThat(cluster.requestJoin(moved, Optional.of(before)).hasWaiting()).isTrue();
 
         cluster.changeMembership(cluster.members().withoutMember(leaving));
         JoinReply replyDuringMove = cluster.requestJoin(moved, Optional.of(before));
-        assertThat(replyDuringMove.getWaiting().getNextStep()).startsWith("quorumgate member replace " + before.name() + " ");
+        assertThat(replyDuringMove.getWaiting().getNextStep())
+                .startsWith("quorumgate member replace " + before.name() + " ");
         cluster.changeMembership(cluster.members().withVoter(moved));
 
         await().until(node::isMember);
@@ -179,7 +181,8 @@ class RatisMembershipTest {
         cluster.start(removed);
 
         await().atMost(TIMEOUT).until(() -> !cluster.faultsOf(removed).isEmpty());
-        assertThat(cluster.faultsOf(removed).get(0)).startsWith("REMOVED this node, " + removed.name() + ", was removed");
+        assertThat(cluster.faultsOf(removed).get(0))
+                .startsWith("REMOVED this node, " + removed.name() + ", was removed");
     }
 
     @Tag("long")
@@ -206,8 +209,8 @@ class RatisMembershipTest {
     void abortsChangeIfReplicationToNewMemberStalls() throws Exception {
         ClusterConfiguration before = cluster.members();
         Member unreachable = new Member(NodeId.of("n9~00000009"), "127.0.0.1:" + FreePorts.allocate(), "127.0.0.1:9");
-        CompletableFuture<Long> changed =
-                cluster.node(cluster.leader()).changeConfiguration(before, before.withNonVoter(unreachable), "test", progress -> {});
+        CompletableFuture<Long> changed = cluster.node(cluster.leader())
+                .changeConfiguration(before, before.withNonVoter(unreachable), "test", progress -> {});
         await().until(() -> tryStopLogAppender(cluster.node(cluster.leader()), unreachable.id()));
 
         assertThatThrownBy(() -> awaitResult(changed)).cause().isInstanceOf(NotLeaderException.class);
@@ -219,7 +222,8 @@ class RatisMembershipTest {
      * the member has no appender.
      */
     private static boolean tryStopLogAppender(RaftNode leader, NodeId follower) throws ReflectiveOperationException {
-        Object state = ((AtomicReference<?>) readField(readField(ratisDivisionOf(leader), "role"), "leaderState")).get();
+        Object state =
+                ((AtomicReference<?>) readField(readField(ratisDivisionOf(leader), "role"), "leaderState")).get();
         Method getAppenders = state.getClass().getDeclaredMethod("getLogAppenders");
         getAppenders.setAccessible(true);
         Optional<LogAppender> found = ((Stream<?>) getAppenders.invoke(state))
@@ -268,7 +272,8 @@ class RatisMembershipTest {
         cluster.changeMembership(before.withNonVoter(fourth));
 
         assertThatThrownBy(() -> awaitResult(cluster.node(cluster.leader())
-                        .changeConfiguration(before, before.withNonVoter(cluster.startJoiningNode("n5")), "test", progress -> {})))
+                        .changeConfiguration(
+                                before, before.withNonVoter(cluster.startJoiningNode("n5")), "test", progress -> {})))
                 .cause()
                 .isInstanceOf(ChangeInProgressException.class);
         assertThat(cluster.members().nonVoters()).containsExactly(fourth);
@@ -295,7 +300,8 @@ class RatisMembershipTest {
     void rejectsDuplicateMemberNames() throws Exception {
         Member fourth = cluster.startJoiningNode("n4");
 
-        assertThatThrownBy(() -> cluster.changeMembership(cluster.members().withNonVoter(fourth).withNonVoter(fourth)))
+        assertThatThrownBy(() -> cluster.changeMembership(
+                        cluster.members().withNonVoter(fourth).withNonVoter(fourth)))
                 .cause()
                 .hasMessage("two members would have the same name");
         cluster.changeMembership(cluster.members().withNonVoter(fourth));
@@ -308,7 +314,8 @@ class RatisMembershipTest {
     void transfersLeadershipToTheNamedMember() throws Exception {
         NodeId successor = cluster.follower().id();
 
-        Member leader = awaitResult(cluster.node(cluster.leader()).transferLeadership(successor, Duration.ofSeconds(5)));
+        Member leader =
+                awaitResult(cluster.node(cluster.leader()).transferLeadership(successor, Duration.ofSeconds(5)));
 
         assertThat(leader.id()).isEqualTo(successor);
         cluster.push();

@@ -65,14 +65,16 @@ class SnapshotCatchUpTest {
             await().atMost(TIMEOUT).until(() -> logs.events().toString().contains("installSnapshot failed"));
         }
 
-        assertThat(cluster.node(corruptLeader).findSnapshotCorruption().orElseThrow()).contains("checksum mismatch");
+        assertThat(cluster.node(corruptLeader).findSnapshotCorruption().orElseThrow())
+                .contains("checksum mismatch");
         cluster.stop(corruptLeader);
         cluster.push();
         assertThat(cluster.readGroupCount(lagging)).isEqualTo(cluster.pushCount());
     }
 
     private void flipBitInSnapshot(Member member) throws IOException {
-        Path snapshots = DataLayout.snapshotsDirectory(DataLayout.raftGroupDirectory(cluster.dataDirectory(member), LocalCluster.ID.toString()));
+        Path snapshots = DataLayout.snapshotsDirectory(
+                DataLayout.raftGroupDirectory(cluster.dataDirectory(member), LocalCluster.ID.toString()));
         Path table = SnapshotDirectory.list(snapshots).get(0).listFiles().stream()
                 .filter(file -> file.toString().endsWith(".sst"))
                 .findFirst()
@@ -88,7 +90,8 @@ class SnapshotCatchUpTest {
         pushAndCompactLog(List.of(member));
         cluster.stop(member);
 
-        WorkingCopy.deleteRecursively(DataLayout.snapshotsDirectory(DataLayout.raftGroupDirectory(cluster.dataDirectory(member), LocalCluster.ID.toString())));
+        WorkingCopy.deleteRecursively(DataLayout.snapshotsDirectory(
+                DataLayout.raftGroupDirectory(cluster.dataDirectory(member), LocalCluster.ID.toString())));
 
         assertThatThrownBy(() -> cluster.start(member))
                 .hasMessageContainingAll("starts at index", "the newest snapshot ends at -1");

@@ -83,8 +83,10 @@ class AppendReplyInterceptorTest {
 
         leader.onMessage(
                 AppendEntriesRequestProto.newBuilder().setLeaderCommit(4).build());
-        leader.onMessage(
-                appendRequest(0, 1).toBuilder().clearPreviousLog().setLeaderCommit(4).build());
+        leader.onMessage(appendRequest(0, 1).toBuilder()
+                .clearPreviousLog()
+                .setLeaderCommit(4)
+                .build());
         leader.onMessage(appendRequest(2, 3).toBuilder().setLeaderCommit(4).build());
 
         assertThat(received)
@@ -131,7 +133,9 @@ class AppendReplyInterceptorTest {
             sendReply(AppendResult.INCONSISTENCY, -1, 6);
         }
 
-        assertThat(replyResults()).filteredOn(AppendResult.INCONSISTENCY::equals).hasSize(2);
+        assertThat(replyResults())
+                .filteredOn(AppendResult.INCONSISTENCY::equals)
+                .hasSize(2);
     }
 
     @Test
@@ -159,7 +163,9 @@ class AppendReplyInterceptorTest {
     }
 
     private static AppendEntriesRequestProto heartbeatAfterIndex(long index) {
-        return AppendEntriesRequestProto.newBuilder().setPreviousLog(termIndex(index)).build();
+        return AppendEntriesRequestProto.newBuilder()
+                .setPreviousLog(termIndex(index))
+                .build();
     }
 
     private static AppendEntriesReplyProto successfulHeartbeatReply() {
@@ -179,7 +185,9 @@ class AppendReplyInterceptorTest {
     }
 
     private List<AppendEntriesReplyProto> replies() {
-        return recordedCall.responses.stream().map(AppendEntriesReplyProto.class::cast).toList();
+        return recordedCall.responses.stream()
+                .map(AppendEntriesReplyProto.class::cast)
+                .toList();
     }
 
     private void sendReply(AppendResult result, long matchIndex, long nextIndex) {

@@ -24,7 +24,8 @@ class PeerAddressUpdaterTest {
             Member moved = TestSettings.member("n1");
             cluster.start(new TestSettings(moved, cluster.dataDirectory(moved)));
             Member newcomer = cluster.startJoiningNode("n2");
-            cluster.changeMembership(cluster.members().withMemberReplaced(moved, moved).withVoter(newcomer));
+            cluster.changeMembership(
+                    cluster.members().withMemberReplaced(moved, moved).withVoter(newcomer));
             await().atMost(TIMEOUT).until(cluster.node(newcomer)::isMember);
 
             await().atMost(TIMEOUT)

@@ -65,7 +65,8 @@ class RaftPortFilterTest {
     @Test
     void rejectsTheAdminProtocol() {
         GroupListRequestProto request = GroupListRequestProto.newBuilder()
-                .setRpcRequest(requestHeader("n1").setRequestorId(ClientId.randomId().toByteString()))
+                .setRpcRequest(
+                        requestHeader("n1").setRequestorId(ClientId.randomId().toByteString()))
                 .build();
 
         assertThatThrownBy(() ->

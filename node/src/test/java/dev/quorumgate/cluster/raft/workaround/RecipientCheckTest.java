@@ -62,7 +62,8 @@ class RecipientCheckTest {
     }
 
     private ServerCall.Listener<Object> interceptedListener() {
-        return new RecipientCheck(SELF).interceptCall(recordedCall, new Metadata(), (call, headers) -> recordingListener());
+        return new RecipientCheck(SELF)
+                .interceptCall(recordedCall, new Metadata(), (call, headers) -> recordingListener());
     }
 
     private ServerCall.Listener<Object> recordingListener() {
@@ -85,7 +86,9 @@ class RecipientCheckTest {
                 .build();
         return Stream.of(
                 AppendEntriesRequestProto.newBuilder().setServerRequest(header).build(),
-                InstallSnapshotRequestProto.newBuilder().setServerRequest(header).build(),
+                InstallSnapshotRequestProto.newBuilder()
+                        .setServerRequest(header)
+                        .build(),
                 RequestVoteRequestProto.newBuilder().setServerRequest(header).build(),
                 StartLeaderElectionRequestProto.newBuilder()
                         .setServerRequest(header)

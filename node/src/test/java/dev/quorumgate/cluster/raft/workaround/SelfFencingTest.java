@@ -42,7 +42,8 @@ class SelfFencingTest {
         assertThat(awaitResult(cluster.pushTo(follower))).isEqualTo(Outcome.ACCEPTED);
         assertThat(cluster.leader()).isNotEqualTo(formerLeader);
         cluster.awaitAllPushes(formerLeader);
-        assertThatThrownBy(() -> cluster.readGroupCount(formerLeader)).hasMessageContaining("has taken itself out of service");
+        assertThatThrownBy(() -> cluster.readGroupCount(formerLeader))
+                .hasMessageContaining("has taken itself out of service");
 
         cluster.unfence(formerLeader);
         assertThat(cluster.readGroupCount(formerLeader)).isEqualTo(cluster.pushCount());
@@ -54,8 +55,11 @@ class SelfFencingTest {
         cluster.stop(lagging);
         cluster.push();
         Member leader = cluster.leader();
-        Member fenced =
-                cluster.members().withoutMember(leader).withoutMember(lagging).voters().get(0);
+        Member fenced = cluster.members()
+                .withoutMember(leader)
+                .withoutMember(lagging)
+                .voters()
+                .get(0);
         long term = cluster.statusOf(fenced).term();
 
         // Of the two survivors, only the fenced member has a log recent enough to win an election.

@@ -82,14 +82,17 @@ class VoteFileTest {
 
     @Test
     void delayedVoteDoesNotOverwriteVoteOfLaterTerm() throws Exception {
-        VoteFile file = new VoteFile(raftMetadataDirectory().resolve(VoteFile.FILE_NAME), RaftStorageMetadata.getDefault(), () -> false);
+        VoteFile file = new VoteFile(
+                raftMetadataDirectory().resolve(VoteFile.FILE_NAME), RaftStorageMetadata.getDefault(), () -> false);
 
         file.persist(RaftStorageMetadata.valueOf(term + 2, RaftPeerId.valueOf("rival")));
         file.persist(RaftStorageMetadata.valueOf(term + 1, RaftPeerId.valueOf("self")));
         file.persist(RaftStorageMetadata.valueOf(term + 2, null));
 
         assertThat(storedTerm()).isEqualTo(term + 2);
-        assertThat(raftMetadataDirectory().resolve(VoteFile.FILE_NAME)).content().contains("votedFor=rival");
+        assertThat(raftMetadataDirectory().resolve(VoteFile.FILE_NAME))
+                .content()
+                .contains("votedFor=rival");
     }
 
     private TestNode startNode() throws IOException {

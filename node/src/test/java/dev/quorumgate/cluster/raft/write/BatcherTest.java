@@ -184,7 +184,9 @@ class BatcherTest {
         CompletableFuture<Outcome> second = batcher.append(delete("b"));
 
         inFlight.get(0).accept();
-        awaitNextBatch().accept(List.of(Outcome.ACCEPTED, Outcome.ACCEPTED, new Outcome.Rejected(Outcome.Cause.LIMIT, "no", 0)));
+        awaitNextBatch()
+                .accept(List.of(
+                        Outcome.ACCEPTED, Outcome.ACCEPTED, new Outcome.Rejected(Outcome.Cause.LIMIT, "no", 0)));
 
         assertThat(first.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
         assertThat(second.get(60, TimeUnit.SECONDS)).isEqualTo(new Outcome.Rejected(Outcome.Cause.LIMIT, "no", 0));
@@ -581,7 +583,8 @@ class BatcherTest {
     void queuedCommandsDoNotTimeOutWhileBatchesAreStored() throws Exception {
         AtomicReference<SuspendAwareInstant> now = new AtomicReference<>(new SuspendAwareInstant(0, 0));
         batcher.close();
-        batcher = new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(6), now::get, Optional::empty, senderOf(this::send));
+        batcher =
+                new Batcher(COMMAND_BYTES_MAX, Duration.ofSeconds(6), now::get, Optional::empty, senderOf(this::send));
         List<CompletableFuture<Outcome>> outcomes = new ArrayList<>();
         for (int i = 0; i < 1200; i++) {
             outcomes.add(batcher.append(delete("a")));
@@ -605,11 +608,7 @@ class BatcherTest {
         CompletableFuture<ProposeResult> attempt = new CompletableFuture<>();
         batcher.close();
         batcher = new Batcher(
-                COMMAND_BYTES_MAX,
-                Duration.ofMillis(500),
-                SuspendAwareInstant::now,
-                Optional::empty,
-                new StubSender() {
+                COMMAND_BYTES_MAX, Duration.ofMillis(500), SuspendAwareInstant::now, Optional::empty, new StubSender() {
                     @Override
                     public CompletableFuture<ProposeResult> send(Proposal proposal, Duration timeout) {
                         return attempt;

@@ -11,7 +11,8 @@ class LingerPolicyTest {
     private static final Duration WAIT_PER_CLIENT = Duration.ofMillis(2);
     private long now;
     private final List<Duration> timers = new ArrayList<>();
-    private final LingerPolicy policy = new LingerPolicy(WAIT_PER_CLIENT, () -> now, (delay, action) -> timers.add(delay));
+    private final LingerPolicy policy =
+            new LingerPolicy(WAIT_PER_CLIENT, () -> now, (delay, action) -> timers.add(delay));
 
     @Test
     void singleClientNeverWaits() {

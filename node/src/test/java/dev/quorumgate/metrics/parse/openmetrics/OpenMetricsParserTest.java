@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.quorumgate.metrics.format.FamilyFormatter;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.format.ParserMemory;
-import dev.quorumgate.metrics.format.FamilyFormatter;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.parse.PushBody;
 import java.nio.charset.StandardCharsets;
@@ -132,7 +132,8 @@ class OpenMetricsParserTest {
                 invalidCase("a type in capitals", "# TYPE x COUNTER\n", 1, "unknown metric type \"COUNTER\""),
                 invalidCase("no type", "# TYPE x\n", 1, "unknown metric type \"\""),
                 invalidCase("a bad name", "# TYPE x-y gauge\n", 1, "invalid metric name in comment"),
-                invalidCase("two types", "# TYPE x gauge\n# TYPE x gauge\n", 2, "second TYPE line for metric name \"x\""),
+                invalidCase(
+                        "two types", "# TYPE x gauge\n# TYPE x gauge\n", 2, "second TYPE line for metric name \"x\""),
                 invalidCase("two helps", "# HELP x a\n# HELP x a\n", 2, "second HELP line for metric name \"x\""),
                 invalidCase(
                         "a type behind samples",
@@ -196,7 +197,8 @@ class OpenMetricsParserTest {
                         "# TYPE x counter\nx_created NaN\n",
                         2,
                         "counter \"x\" needs a time in Unix seconds as \"_created\", got NaN"),
-                invalidCase("info of another value", "# TYPE x info\nx_info 2\n", 2, "info \"x\" needs the value 1, got 2"),
+                invalidCase(
+                        "info of another value", "# TYPE x info\nx_info 2\n", 2, "info \"x\" needs the value 1, got 2"),
                 invalidCase(
                         "half a state",
                         "# TYPE x stateset\nx{x=\"a\"} 0.5\n",
@@ -236,13 +238,21 @@ class OpenMetricsParserTest {
                         "# TYPE x histogram\nx_sum 1 # {} 1\n",
                         2,
                         "only totals of counters and buckets have exemplars, metric \"x\" is of type histogram"),
-                invalidCase("an exemplar without labels", bodyWithExemplar("1"), 2, "expected '{' at start of exemplar, found '1'"),
+                invalidCase(
+                        "an exemplar without labels",
+                        bodyWithExemplar("1"),
+                        2,
+                        "expected '{' at start of exemplar, found '1'"),
                 invalidCase(
                         "an exemplar without value",
                         bodyWithExemplar("{}"),
                         2,
                         "expected float as value of the exemplar, got \"\""),
-                invalidCase("an exemplar with more", bodyWithExemplar("{} 1 2 3"), 2, "spurious string after the sample: \"3\""),
+                invalidCase(
+                        "an exemplar with more",
+                        bodyWithExemplar("{} 1 2 3"),
+                        2,
+                        "spurious string after the sample: \"3\""),
                 invalidCase(
                         "labels of an exemplar twice",
                         bodyWithExemplar("{a=\"1\",a=\"2\"} 1"),
@@ -253,9 +263,11 @@ class OpenMetricsParserTest {
                         bodyWithExemplar("{a=\"" + "v".repeat(128) + "\"} 1"),
                         2,
                         "labels of the exemplar have more than 128 characters"),
-                invalidCase("no label of an exemplar", bodyWithExemplar("{,} 1"), 2, "invalid label name for the exemplar"),
+                invalidCase(
+                        "no label of an exemplar", bodyWithExemplar("{,} 1"), 2, "invalid label name for the exemplar"),
                 invalidCase("no equals sign", bodyWithExemplar("{a} 1"), 2, "expected '=' after label name, found '}'"),
-                invalidCase("no comma", bodyWithExemplar("{a=\"1\"b=\"2\"} 1"), 2, "unexpected end of label value \"1\""));
+                invalidCase(
+                        "no comma", bodyWithExemplar("{a=\"1\"b=\"2\"} 1"), 2, "unexpected end of label value \"1\""));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -301,7 +313,8 @@ class OpenMetricsParserTest {
 
     @ParameterizedTest(name = "{0}, {1}")
     @MethodSource("formatDetectionCases")
-    void detectsOpenMetricsByContentAndFallsBackToText(String contentType, String body, String expected) throws Exception {
+    void detectsOpenMetricsByContentAndFallsBackToText(String contentType, String body, String expected)
+            throws Exception {
         assertThat(FamilyFormatter.toLines(parseAsPush(body, contentType))).containsExactly(expected);
     }
 

@@ -4,12 +4,12 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.TIME;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.attributes;
-import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialHistogram;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.exponentialPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.histogram;
+import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.ofProcess;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
@@ -74,8 +74,7 @@ class OtlpTranslationTest {
             gauge     | a:b                          | kBy          | a:b_kilobytes
             gauge     | x                            | a b/c-d      | x_a_b_per_c_d
             """)
-    void translatesMetricNamesLikePrometheus(String kind, String name, String unit, String expected)
-            throws Exception {
+    void translatesMetricNamesLikePrometheus(String kind, String name, String unit, String expected) throws Exception {
         Metric.Builder metric = switch (kind) {
             case "counter" -> counter(name, DELTA, 1);
             case "updown" -> upDownCounter(name, CUMULATIVE, 1);
@@ -116,7 +115,8 @@ class OtlpTranslationTest {
             kvlist_value {values {key: 'b' value {bool_value: false}} values {key: 'a' value {double_value: 1.5}}} | {"a":1.5,"b":false}
             """)
     void formatsNonStringAttributeValuesLikeJson(String value, String expected) throws IOException {
-        assertThat(OtlpAttributes.formatValue(TextFormat.parse(value, AnyValue.class))).isEqualTo(expected);
+        assertThat(OtlpAttributes.formatValue(TextFormat.parse(value, AnyValue.class)))
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -135,7 +135,8 @@ class OtlpTranslationTest {
         ExponentialHistogramDataPoint.Builder point = exponentialPoint(List.of(3));
         assertThat(point.getPositive().getOffset()).isEqualTo(1_661_953);
 
-        Histogram histogram = translateFirstPoint(exponentialHistogram("h", DELTA, point)).getHistogram();
+        Histogram histogram =
+                translateFirstPoint(exponentialHistogram("h", DELTA, point)).getHistogram();
 
         assertThat(histogram.getSchema()).isEqualTo(8);
         int index = histogram.getPositiveSpan(0).getOffset();
@@ -185,7 +186,8 @@ class OtlpTranslationTest {
         List<Integer> observations = List.of(1);
         Metric.Builder withoutTemporality = counter("m", DELTA, 1);
         withoutTemporality.getSumBuilder().clearAggregationTemporality();
-        ExponentialHistogramDataPoint.Builder outOfRange = exponentialPoint(observations).setScale(0);
+        ExponentialHistogramDataPoint.Builder outOfRange =
+                exponentialPoint(observations).setScale(0);
         outOfRange.getPositiveBuilder().setOffset(Integer.MAX_VALUE);
         return Stream.of(
                 arguments(gauge("…", 1), "a name with an ASCII letter or a digit"),
@@ -205,20 +207,34 @@ class OtlpTranslationTest {
                 arguments(counter("m", DELTA, Double.NaN), "finite"),
                 arguments(counter("m", DELTA, point(1, "").clearValue()), "finite"),
                 arguments(counter("m", DELTA, point(1, "").clearTimeUnixNano()), "timeUnixNano"),
-                arguments(histogram("m", DELTA, histogramPoint(bounds, observations).addBucketCounts(0)), "needs 3 bucketCounts"),
+                arguments(
+                        histogram(
+                                "m", DELTA, histogramPoint(bounds, observations).addBucketCounts(0)),
+                        "needs 3 bucketCounts"),
                 arguments(histogram("m", DELTA, histogramPoint(List.of(2.0, 2.0), observations)), "do not increase"),
-                arguments(histogram("m", DELTA, histogramPoint(bounds, observations).setBucketCounts(1, -1)), "2^53"),
-                arguments(exponentialHistogram("m", DELTA, exponentialPoint(observations).setScale(-12)), "the scale -12"),
-                arguments(exponentialHistogram("m", DELTA, exponentialPoint(observations).clearPositive()), "no observations"),
+                arguments(
+                        histogram(
+                                "m", DELTA, histogramPoint(bounds, observations).setBucketCounts(1, -1)),
+                        "2^53"),
+                arguments(
+                        exponentialHistogram(
+                                "m", DELTA, exponentialPoint(observations).setScale(-12)),
+                        "the scale -12"),
+                arguments(
+                        exponentialHistogram(
+                                "m", DELTA, exponentialPoint(observations).clearPositive()),
+                        "no observations"),
                 arguments(exponentialHistogram("m", DELTA, outOfRange), "no number reaches"));
     }
 
     @Test
     void limitsLengthOfServiceNameAndDescription() throws MalformedPushException {
-        ExportedResource longNamedResource = read(request(resource("service.name=" + "s".repeat(10_000), gauge("g", 1))));
+        ExportedResource longNamedResource =
+                read(request(resource("service.name=" + "s".repeat(10_000), gauge("g", 1))));
 
         assertThat(longNamedResource.job()).hasSize(500);
-        assertThat(longNamedResource.refused().formatMessage()).contains("a service whose name has more than 500 characters");
+        assertThat(longNamedResource.refused().formatMessage())
+                .contains("a service whose name has more than 500 characters");
         assertThat(read(gauge("g", 1).setDescription("d".repeat(10_000)))
                         .families()
                         .get(0)
@@ -254,6 +270,8 @@ class OtlpTranslationTest {
     }
 
     private static ExportedResource read(ExportMetricsServiceRequest request) throws MalformedPushException {
-        return OtlpEncoding.PROTOBUF.parseRequest(request.toByteString().newInput()).get(0);
+        return OtlpEncoding.PROTOBUF
+                .parseRequest(request.toByteString().newInput())
+                .get(0);
     }
 }

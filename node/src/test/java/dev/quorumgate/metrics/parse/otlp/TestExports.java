@@ -39,7 +39,9 @@ public final class TestExports {
     /** Returns the first resource of a request, as a node reads it. */
     public static ExportedResource read(ExportMetricsServiceRequest request) {
         try {
-            return OtlpEncoding.PROTOBUF.parseRequest(request.toByteString().newInput()).get(0);
+            return OtlpEncoding.PROTOBUF
+                    .parseRequest(request.toByteString().newInput())
+                    .get(0);
         } catch (MalformedPushException e) {
             throw new AssertionError(e);
         }

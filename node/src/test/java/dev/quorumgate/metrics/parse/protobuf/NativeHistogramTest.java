@@ -110,9 +110,16 @@ public class NativeHistogramTest {
 
     static Stream<Arguments> invalidCases() {
         return Stream.of(
-                testCase("a schema too low", histogram -> histogram.setSchema(-5), "schema must be from -4 to 8, got -5"),
-                testCase("a schema too high", histogram -> histogram.setSchema(9), "schema must be from -4 to 8, got 9"),
-                testCase("custom buckets", histogram -> histogram.setSchema(-53), "schema must be from -4 to 8, got -53"),
+                testCase(
+                        "a schema too low",
+                        histogram -> histogram.setSchema(-5),
+                        "schema must be from -4 to 8, got -5"),
+                testCase(
+                        "a schema too high", histogram -> histogram.setSchema(9), "schema must be from -4 to 8, got 9"),
+                testCase(
+                        "custom buckets",
+                        histogram -> histogram.setSchema(-53),
+                        "schema must be from -4 to 8, got -53"),
                 testCase(
                         "a negative threshold",
                         histogram -> histogram.setZeroThreshold(-1),
@@ -198,7 +205,8 @@ public class NativeHistogramTest {
     }
 
     private static byte[] encodeBody(Metric metric) {
-        return ProtobufParserTest.encodeDelimited(List.of(ProtobufParserTest.family("h", MetricType.HISTOGRAM, metric)));
+        return ProtobufParserTest.encodeDelimited(
+                List.of(ProtobufParserTest.family("h", MetricType.HISTOGRAM, metric)));
     }
 
     private static Arguments testCase(String name, UnaryOperator<Histogram.Builder> deviation) {

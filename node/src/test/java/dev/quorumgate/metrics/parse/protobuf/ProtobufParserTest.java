@@ -8,9 +8,9 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.UnknownFieldSet;
+import dev.quorumgate.metrics.format.FamilyFormatter;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.ParserMemory;
-import dev.quorumgate.metrics.format.FamilyFormatter;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.Counter;
@@ -164,11 +164,16 @@ public class ProtobufParserTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("metricsWithOptionalFields")
     void extractsLabelsAndPreservesAllOtherMetricFields(String name, Metric.Builder metric) throws Exception {
-        Metric labelled =
-                metric.clone().addLabel(labelPair("a", "1")).addLabel(labelPair("b", "2")).build();
+        Metric labelled = metric.clone()
+                .addLabel(labelPair("a", "1"))
+                .addLabel(labelPair("b", "2"))
+                .build();
         // Fields may come in any order, so one label follows the value here.
         ByteString scattered = labelled.toByteString()
-                .concat(Metric.newBuilder().addLabel(labelPair("c", "3")).build().toByteString());
+                .concat(Metric.newBuilder()
+                        .addLabel(labelPair("c", "3"))
+                        .build()
+                        .toByteString());
         ByteString family = family("m", MetricType.COUNTER)
                 .toByteString()
                 .concat(encodeField(MetricFamily.METRIC_FIELD_NUMBER, scattered));
@@ -302,8 +307,9 @@ public class ProtobufParserTest {
     @Test
     void rejectsRepeatedValueField() {
         ByteString twice = gauge(1, "a", "b").toByteString().concat(gauge(2).toByteString());
-        ByteString family =
-                family("m", MetricType.GAUGE).toByteString().concat(encodeField(MetricFamily.METRIC_FIELD_NUMBER, twice));
+        ByteString family = family("m", MetricType.GAUGE)
+                .toByteString()
+                .concat(encodeField(MetricFamily.METRIC_FIELD_NUMBER, twice));
 
         assertThatThrownBy(() -> parse(encodeDelimited(family)))
                 .message()

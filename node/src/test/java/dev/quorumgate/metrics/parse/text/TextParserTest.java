@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.quorumgate.metrics.format.FamilyFormatter;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.format.ParserMemory;
-import dev.quorumgate.metrics.format.FamilyFormatter;
 import dev.quorumgate.metrics.model.PushedFamily;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -126,10 +126,7 @@ class TextParserTest {
                 valid("13: a family without samples", "# TYPE m gauge\n# HELP m x\n"),
                 valid("14: colons in metric names", ":a:b 1\n", "untyped :a:b{} 1"),
                 valid("14: no blank before the value", "m{a=\"b\"}1\nn+1\n", "untyped m{a=\"b\"} 1", "untyped n{} 1"),
-                valid(
-                        "16: blanks everywhere",
-                        "m\t{ a\t= \"b\" , c=\t\"d\" , } \t1\n",
-                        "untyped m{a=\"b\",c=\"d\"} 1"),
+                valid("16: blanks everywhere", "m\t{ a\t= \"b\" , c=\t\"d\" , } \t1\n", "untyped m{a=\"b\",c=\"d\"} 1"),
                 valid("17: empty braces", "m{} 1\nn{ } 1\n", "untyped m{} 1", "untyped n{} 1"),
                 valid("19: other names with underscores", "m{__x=\"y\"} 1\n", "untyped m{__x=\"y\"} 1"),
                 valid("20: escapes in values", "m{a=\"\\\\ \\\" \\n\"} 1\n", "untyped m{a=\"\\\\ \\\" \\n\"} 1"),
@@ -484,7 +481,8 @@ class TextParserTest {
     void cachedHelpLineDoesNotReplaceFirstHelpText() throws Exception {
         parse("# HELP cached second\n", NameRules.LEGACY);
 
-        assertThat(FamilyFormatter.toLines(parse("# HELP cached first\n# HELP cached second\ncached 1\n", NameRules.LEGACY)))
+        assertThat(FamilyFormatter.toLines(
+                        parse("# HELP cached first\n# HELP cached second\ncached 1\n", NameRules.LEGACY)))
                 .contains("help cached: first");
     }
 
