@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TestScriptTest {
     private static final String TOOLS =
             "bash env dirname readlink sed grep awk paste find sort tr tee tail nice rm mkdir cat cp xargs flock";
-    private static final Pattern PROGRAM_AND_PACKAGE = Pattern.compile("[( ]([a-z][\\w-]*):[a-z]");
+    private static final Pattern PROGRAM_AND_PACKAGE = Pattern.compile("[( ]([a-z][\\w.-]*):[a-z]");
     private static final String PASSED = "<testcase classname='a.KillTest' name='passes(TestRun)'/>";
 
     @TempDir

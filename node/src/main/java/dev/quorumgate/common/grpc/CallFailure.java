@@ -15,11 +15,14 @@ public final class CallFailure {
      */
     private static final int REASON_LENGTH_MAX = 300;
 
+    /** Also occurs in the messages that another node quotes. */
+    private static final String DEADLINE_EXCEEDED = "it took too long";
+
     private CallFailure() {}
 
     public static String describe(Throwable failure) {
         if (Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
-            return "it took too long";
+            return DEADLINE_EXCEEDED;
         }
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateException) {
@@ -40,7 +43,7 @@ public final class CallFailure {
         if (message.matches("(?i).*connection refused.*")) {
             return "connection refused; the node is not started, or listens on another address";
         }
-        if (message.matches("(?i).*(took too long|timed out|no route|unreachable).*")) {
+        if (message.contains(DEADLINE_EXCEEDED) || message.matches("(?i).*(timed out|no route|unreachable).*")) {
             return "no response; the machine is off, or a firewall blocks the port";
         }
         if (message.matches(

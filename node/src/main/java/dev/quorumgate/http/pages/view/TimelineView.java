@@ -8,7 +8,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -193,12 +195,11 @@ public record TimelineView(List<PastRun> runs) {
     }
 
     public static String summarizeResults(List<RunRow> rows) {
-        String counts = Stream.of(PastRun.Result.values())
-                .map(result -> rows.stream()
-                                .filter(row -> row.run.result() == result)
-                                .mapToInt(RunRow::count)
-                                .sum() + " " + result.lowerCaseName())
-                .filter(count -> !count.startsWith("0 "))
+        Map<PastRun.Result, Integer> byResult = new EnumMap<>(PastRun.Result.class);
+        rows.forEach(row -> byResult.merge(row.run.result(), row.count(), Integer::sum));
+        String counts = byResult.entrySet().stream()
+                .filter(count -> count.getValue() != 0)
+                .map(count -> count.getValue() + " " + count.getKey().lowerCaseName())
                 .collect(Collectors.joining(", "));
         return counts.isEmpty() ? "no runs" : counts;
     }
