@@ -3,7 +3,7 @@
 @param DistributionView shown
 <p class="moments"><span class="muted">${shown.kind()}</span> count <b class="mono">${shown.count()}</b> sum <b class="mono">${shown.sum()}</b>@if(!shown.mean().isEmpty()) mean <b class="mono">${shown.mean()}</b>@endif</p>
 @if(shown.chart().isPresent())
-<svg class="chart" width="${shown.chart().get().width()}" height="${shown.chart().get().height()}" viewBox="0 0 ${shown.chart().get().width()} ${shown.chart().get().height()}" role="img" aria-label="${shown.chart().get().describeBuckets()}">
+<svg class="chart" width="${shown.chart().get().width()}" height="${shown.chart().get().height()}" viewBox="0 0 ${shown.chart().get().width()} ${shown.chart().get().height()}" role="img" aria-label="${shown.chart().get().description()}">
 @for(var bar : shown.chart().get().bars())
 <rect x="${bar.x()}" y="${bar.y()}" width="${bar.width()}" height="${bar.height()}"><title>${bar.title()}</title></rect>
 @endfor

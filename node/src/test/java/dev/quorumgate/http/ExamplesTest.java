@@ -52,7 +52,7 @@ class ExamplesTest {
      * One example from {@code examples.txt}: requests with their expected responses, and the expected scrape
      * afterwards.
      */
-    record Example(int number, String tag, String title, List<String> requests, List<String> normalizeScrape) {
+    record Example(int number, String tag, String title, List<String> requests, List<String> expectedScrape) {
         @Override
         public String toString() {
             return number + (tag.isEmpty() ? "" : " [" + tag + "]") + ": " + title;
@@ -82,7 +82,7 @@ class ExamplesTest {
         }
 
         String scrape = server.get("/metrics?collect[]=pushed").text();
-        assertThat(normalizeScrape(scrape)).as("scrape: %s", scrape).isEqualTo(example.normalizeScrape);
+        assertThat(normalizeScrape(scrape)).as("scrape: %s", scrape).isEqualTo(example.expectedScrape);
     }
 
     @Test

@@ -11,7 +11,7 @@ import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.rules.EmptyLabelMerger;
 import dev.quorumgate.gateway.rules.Expirer;
-import dev.quorumgate.gateway.rules.GaugeSumRecounter;
+import dev.quorumgate.gateway.rules.GaugeSumRefresher;
 import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
@@ -26,7 +26,7 @@ public final class LeaderTasks {
     private LeaderTasks() {}
 
     /**
-     * Starts the thread that runs the {@link Expirer}, {@link RunPruner}, {@link GaugeSumRecounter} and
+     * Starts the thread that runs the {@link Expirer}, {@link RunPruner}, {@link GaugeSumRefresher} and
      * {@link EmptyLabelMerger}. The outcomes of their commands are logged and counted in metrics.
      */
     public static SingleThreadExecutor startExpiry(RaftNode node, CommandLog log, RuleMetrics metrics) {
@@ -47,8 +47,8 @@ public final class LeaderTasks {
                 Expirer.INTERVAL_MILLIS, new EmptyLabelMerger(node::latestView, append, () -> isLeader(node))::run);
         RunPruner pruner = new RunPruner(node::latestView, append, () -> isLeader(node));
         thread.schedulePeriodically(RunPruner.INTERVAL_MILLIS, () -> pruner.run(Instant.now()));
-        GaugeSumRecounter recounter = new GaugeSumRecounter(node::latestView, append, () -> isLeader(node));
-        thread.schedulePeriodically(GaugeSumRecounter.INTERVAL_MILLIS, () -> recounter.run(Instant.now()));
+        GaugeSumRefresher recounter = new GaugeSumRefresher(node::latestView, append, () -> isLeader(node));
+        thread.schedulePeriodically(GaugeSumRefresher.INTERVAL_MILLIS, () -> recounter.run(Instant.now()));
         return thread;
     }
 

@@ -183,7 +183,7 @@ public final class HeapMonitor implements Closeable {
 
     /** Starts monitoring the heap of this process. */
     public static HeapMonitor start(HeapContents contents, ReadPath reads, String self, AlarmRegistry alarms) {
-        HeapGauge heap = HeapGauge.instance();
+        PostGcHeapUsage heap = PostGcHeapUsage.instance();
         HeapMonitor monitor =
                 new HeapMonitor(heap::usedBytes, contents, heap.maxBytes(), heap::runFullGc, reads, self, alarms);
         monitor.thread.schedulePeriodically(monitor::periodMillis, monitor::check);

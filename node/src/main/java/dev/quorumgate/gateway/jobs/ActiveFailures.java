@@ -65,7 +65,7 @@ final class ActiveFailures {
      *
      * @param secondLastSuccess the earlier of the last two successful runs of new groups
      */
-    private record PeerResults(Optional<FirstReport> secondLastSuccess, int countTrailingFailures) {}
+    private record PeerResults(Optional<FirstReport> secondLastSuccess, int trailingFailures) {}
 
     ActiveFailures(List<CheckRuns> checks) {
         this.checksByScope =
@@ -119,7 +119,7 @@ final class ActiveFailures {
                 superseded.add(check);
                 return false;
             }
-            failureCount = Math.max(failureCount, summary.countTrailingFailures);
+            failureCount = Math.max(failureCount, summary.trailingFailures);
         }
         return !last.source().countsAsRun() || failureCount >= check.policy().failAfter();
     }

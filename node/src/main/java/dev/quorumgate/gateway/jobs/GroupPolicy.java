@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param pingSettings the settings from the group's pings, including removals of settings, which sampling must not lose
  * @param checkKeyHash the hash of the group's check key, or 0 if the check key equals the grouping key
  * @param isFailureFree true if the group has no recorded failure, and cannot fail without another push
- * @param findConditionFailure the failure caused by the group's current values, or null if they meet no failure
+ * @param conditionFailure the failure caused by the group's current values, or null if they meet no failure
  *     condition
  * @param lastSuccessSeconds the {@code last_success} gauge's value in Unix seconds, 0 if the gauge is missing, or empty
  *     if none is required
@@ -38,7 +38,7 @@ record GroupPolicy(
         long checkKeyHash,
         boolean isFailureFree,
         List<FailureCondition> conditions,
-        @Nullable FailureCause findConditionFailure,
+        @Nullable FailureCause conditionFailure,
         Optional<Long> lastSuccessSeconds) {
     private static final GroupPolicy DEFAULT =
             new GroupPolicy(JobPolicy.NONE, JobSettings.NONE, 0, true, List.of(), null, Optional.empty());
@@ -116,13 +116,7 @@ record GroupPolicy(
         return checkKeyHash == 0
                 ? this
                 : new GroupPolicy(
-                        jobPolicy,
-                        pingSettings,
-                        0,
-                        isFailureFree,
-                        conditions,
-                        findConditionFailure,
-                        lastSuccessSeconds);
+                        jobPolicy, pingSettings, 0, isFailureFree, conditions, conditionFailure, lastSuccessSeconds);
     }
 
     private static @Nullable GroupFamily findTestedFamily(Group group, FailureCondition condition) {

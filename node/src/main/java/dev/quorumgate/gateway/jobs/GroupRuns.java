@@ -2,10 +2,10 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.ProcessHistory;
 import dev.quorumgate.state.runs.Run;
-import dev.quorumgate.state.runs.RunFamilies;
 import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.LastSuccess;
@@ -103,7 +103,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
         if (groupPolicy.lastSuccessSeconds().isPresent()) {
             return TimeUnit.SECONDS.toNanos(groupPolicy.lastSuccessSeconds().get());
         }
-        if (groupPolicy.findConditionFailure() != null) {
+        if (groupPolicy.conditionFailure() != null) {
             return 0;
         }
         List<Run> runs =
@@ -118,7 +118,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
                 .mapToLong(Run::timeNanos)
                 .max()
                 .orElseGet(
-                        () -> TimeUnit.SECONDS.toNanos(LastSuccess.readSeconds(group, RunFamilies.SUCCESS.metricName())
+                        () -> TimeUnit.SECONDS.toNanos(LastSuccess.readSeconds(group, PingGauges.SUCCESS.metricName())
                                 .orElse(0L)));
     }
 
@@ -206,7 +206,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
                     Math.max(lastRecordedNanos, refusal == null ? lastAcceptedNanos : refusal.timeNanos()),
                     refusal));
         }
-        FailureCause conditionFailure = groupPolicy.findConditionFailure();
+        FailureCause conditionFailure = groupPolicy.conditionFailure();
         if (conditionFailure != null) {
             results.add(createPushResult(
                     RunResult.Source.CONDITION,

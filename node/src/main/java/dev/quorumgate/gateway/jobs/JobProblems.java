@@ -18,13 +18,13 @@ import java.util.Map;
  * problems first.
  *
  * @param overdue how long each job has been overdue
- * @param collectRunCounters the run counters by job, with the most recently failed jobs first
+ * @param runCounters the run counters by job, with the most recently failed jobs first
  */
 public record JobProblems(
         List<Map.Entry<String, Duration>> overdue,
         List<FailureCause> failing,
         List<JobAlert> alerts,
-        List<Map.Entry<String, JobRunCounters>> collectRunCounters,
+        List<Map.Entry<String, JobRunCounters>> runCounters,
         long nowNanos) {
     /** The maximum length of each job list, which bounds the number of series in a scrape. */
     public static final int JOBS_MAX = 1000;

@@ -70,7 +70,7 @@ record RunResult(
                     || result.isRerunOf(last)
                     || result.startOrEndNanos()
                             > (wouldHideFailure
-                                    ? last.timeNanos + result.parallelStartWindowNanos(last, policy)
+                                    ? last.timeNanos + result.sameRunStartGapMaxNanos(last, policy)
                                     : firstEnd)) {
                 runs.add(result);
                 firstEnd = result.timeNanos;
@@ -82,7 +82,7 @@ record RunResult(
     }
 
     /** Returns how long after an unfinished pod this result's pod may start, and still belong to the same run. */
-    private long parallelStartWindowNanos(RunResult earlier, JobPolicy policy) {
+    private long sameRunStartGapMaxNanos(RunResult earlier, JobPolicy policy) {
         if (!earlier.isUnfinished() || key.equals(earlier.key)) {
             return 0;
         }

@@ -30,8 +30,7 @@ public final class MemoryBudget {
     private final Deque<Waiter> waiters = new ArrayDeque<>();
     private long waitingBodyBytes;
 
-    private record Waiter(
-            Lease newLease, long bytes, int bodyBytes, Executor executor, CompletableFuture<Void> granted) {}
+    private record Waiter(Lease lease, long bytes, int bodyBytes, Executor executor, CompletableFuture<Void> granted) {}
 
     /** Creates the budget for parsing request bodies. */
     public static MemoryBudget forParsing(HeapBudgets budgets) {
@@ -152,7 +151,7 @@ public final class MemoryBudget {
                 pool.used -= heldBytes;
                 heldBytes = 0;
                 acquiredBytes = 0;
-                while (!waiters.isEmpty() && waiters.element().newLease.tryGrowTo(waiters.element().bytes, true)) {
+                while (!waiters.isEmpty() && waiters.element().lease.tryGrowTo(waiters.element().bytes, true)) {
                     waitingBodyBytes -= waiters.element().bodyBytes;
                     admitted.add(waiters.remove());
                 }

@@ -1,7 +1,7 @@
 package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.state.command.SeriesChangeBuilder;
-import dev.quorumgate.state.runs.RunFamilies;
+import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.ActiveRules;
@@ -23,7 +23,7 @@ final class ExpiredSeriesFinder {
                     expired.addMatching(
                             tree.filterByRenewalTime(isExpired).asFamily(family.metadata()), metric -> true);
                     // Alerts need even an old success timestamp.
-                } else if (isExpired.test(0) && !RunFamilies.isRunFamily(family.name())) {
+                } else if (isExpired.test(0) && !PingGauges.isPingGauge(family.name())) {
                     expired.addFamily(family.family());
                 }
             }

@@ -76,7 +76,7 @@ final class JobMetrics implements MultiCollector {
                 .name("quorumgate_job_runs")
                 .help("Runs by result: ok, failed or unfinished. All nodes have the same counts. Limited to the "
                         + JobProblems.JOBS_MAX + " jobs that failed most recently.");
-        for (Map.Entry<String, JobRunCounters> job : problems.collectRunCounters()) {
+        for (Map.Entry<String, JobRunCounters> job : problems.runCounters()) {
             for (JobRunCounters.Result result : JobRunCounters.Result.values()) {
                 runs.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
                         .labels(Labels.of(

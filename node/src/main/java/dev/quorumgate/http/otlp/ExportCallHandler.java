@@ -8,7 +8,7 @@ import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.http.auth.RequestAuthenticator;
-import dev.quorumgate.http.server.QueueTicket;
+import dev.quorumgate.http.server.QueuedRequest;
 import dev.quorumgate.http.server.TrustedProxies;
 import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import io.grpc.Grpc;
@@ -68,7 +68,7 @@ final class ExportCallHandler implements ServerCallHandler<InputStream, ExportMe
         InboundMessage message = InboundMessage.CURRENT.get();
         InetSocketAddress source = resolveClientAddress(call, headers);
         String idempotencyKey = Objects.requireNonNullElse(headers.get(IDEMPOTENCY_KEY), "");
-        QueueTicket ticket = message.ticket();
+        QueuedRequest ticket = message.ticket();
         CompletableFuture<RequestAuthenticator.Decision> authDecision = authenticator.authenticate(
                 headers.get(AUTHORIZATION), source.getAddress()::getHostAddress, () -> findClientCertificate(call));
         CompletableFuture<Void> permit = new CompletableFuture<>();
@@ -104,7 +104,7 @@ final class ExportCallHandler implements ServerCallHandler<InputStream, ExportMe
             InetSocketAddress source,
             String idempotencyKey,
             ServerCall<?, ?> call,
-            QueueTicket ticket) {
+            QueuedRequest ticket) {
         decision.denial().ifPresent(denial -> {
             Status status =
                     denial == RequestAuthenticator.Denial.NO_PASSWORD ? Status.UNAUTHENTICATED : Status.UNAVAILABLE;

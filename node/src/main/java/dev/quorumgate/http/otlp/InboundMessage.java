@@ -6,7 +6,7 @@ import dev.quorumgate.gateway.request.BodyLimit;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.BodyMemoryBudget;
-import dev.quorumgate.http.server.QueueTicket;
+import dev.quorumgate.http.server.QueuedRequest;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.metrics.format.ByteBuilder;
 import io.grpc.Context;
@@ -46,7 +46,7 @@ final class InboundMessage extends ServerStreamTracer {
     private final CompletableFuture<Void> prefixReceived = new CompletableFuture<>();
     private final CompletableFuture<ByteBuilder> bytes = new CompletableFuture<>();
     private final BodyMemoryBudget.Reservation memory;
-    private final QueueTicket ticket;
+    private final QueuedRequest ticket;
     private final BodyLimit limit;
     private final Executor executor;
     private volatile long length;
@@ -61,7 +61,7 @@ final class InboundMessage extends ServerStreamTracer {
         this.executor = executor;
     }
 
-    QueueTicket ticket() {
+    QueuedRequest ticket() {
         return ticket;
     }
 

@@ -70,20 +70,20 @@ public final class PageDataLoader {
     /**
      * The data loaded for a page.
      *
-     * @param toStalenessWarning the reason why the data may be stale, or empty if it includes every previously
+     * @param stalenessWarning the reason why the data may be stale, or empty if it includes every previously
      *     acknowledged write
      */
-    record LoadedData(PageData data, Optional<StalenessWarning> toStalenessWarning) {
+    record LoadedData(PageData data, Optional<StalenessWarning> stalenessWarning) {
         StateView stateView() {
             return data.stateView();
         }
 
         boolean isUpToDate() {
-            return toStalenessWarning.isEmpty();
+            return stalenessWarning.isEmpty();
         }
     }
 
-    private record ReadResult(StateView stateView, Optional<StalenessWarning> toStalenessWarning) {}
+    private record ReadResult(StateView stateView, Optional<StalenessWarning> stalenessWarning) {}
 
     /**
      * Loads the member reports and a state view, which is stale if a linearizable read fails or times out. The returned
@@ -100,7 +100,7 @@ public final class PageDataLoader {
                             AccessControl.filterByPermission(permissions, members),
                             permissions,
                             Instant.now()),
-                    read.toStalenessWarning);
+                    read.stalenessWarning);
         });
     }
 
@@ -197,7 +197,7 @@ public final class PageDataLoader {
                                         : " This page may be out of date."))));
         // Startup and shutdown do not indicate a loss of quorum, but a drained node may have lost its quorum as well.
         if (notices.isEmpty() || readiness.isDrained()) {
-            loaded.toStalenessWarning.map(this::toNotice).ifPresent(notices::add);
+            loaded.stalenessWarning.map(this::toNotice).ifPresent(notices::add);
         }
         return notices;
     }

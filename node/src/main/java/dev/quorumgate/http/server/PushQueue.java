@@ -3,7 +3,7 @@ package dev.quorumgate.http.server;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
-import dev.quorumgate.http.server.QueueTicket.State;
+import dev.quorumgate.http.server.QueuedRequest.State;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 
 /**
- * Admission control for write requests. Each request holds a {@link QueueTicket}, and waits in arrival order for a
+ * Admission control for write requests. Each request holds a {@link QueuedRequest}, and waits in arrival order for a
  * permit to use the memory needed for parsing and storing. A waiting request has no thread, and only its headers have
  * been parsed, so a burst increases latency but uses little heap. Other requests, such as health checks and scrapes,
  * bypass the queue.
@@ -51,13 +51,14 @@ public final class PushQueue {
 
     private final long bytesMax;
     private final int waitingMax;
-    private final Queue<QueueTicket> ready = new PriorityQueue<>(Comparator.comparingLong(QueueTicket::sequenceNumber));
+    private final Queue<QueuedRequest> ready =
+            new PriorityQueue<>(Comparator.comparingLong(QueuedRequest::sequenceNumber));
 
     /**
      * The tickets that may be evicted because their clients have not yet sent expected data, oldest first. Each future
      * completes when the data arrives.
      */
-    private final Map<QueueTicket, CompletableFuture<?>> evictable = new LinkedHashMap<>();
+    private final Map<QueuedRequest, CompletableFuture<?>> evictable = new LinkedHashMap<>();
 
     private long nextSequenceNumber;
     private int waiting;
@@ -83,8 +84,8 @@ public final class PushQueue {
     }
 
     /** Creates the ticket of a request. The ticket closes {@code body}, and runs the request on {@code executor}. */
-    public QueueTicket newTicket(BodyMemoryBudget.Reservation body, Executor executor) {
-        return new QueueTicket(this, body, executor);
+    public QueuedRequest newTicket(BodyMemoryBudget.Reservation body, Executor executor) {
+        return new QueuedRequest(this, body, executor);
     }
 
     /** Returns the estimated memory that a request uses while it is parsed and stored. */
@@ -97,7 +98,7 @@ public final class PushQueue {
      * Changes a ticket's state and estimated memory. Only this method counts tickets, so the counters always match the
      * ticket states.
      */
-    synchronized void transition(QueueTicket ticket, State state, long bytes) {
+    synchronized void transition(QueuedRequest ticket, State state, long bytes) {
         if (ticket.state().isWaiting()) {
             waiting--;
         } else if (ticket.state() == State.RUNNING) {
@@ -142,7 +143,7 @@ public final class PushQueue {
         return fits;
     }
 
-    void markEvictableUntil(QueueTicket ticket, CompletableFuture<?> dataReceived) {
+    void markEvictableUntil(QueuedRequest ticket, CompletableFuture<?> dataReceived) {
         synchronized (this) {
             evictable.put(ticket, dataReceived);
         }
@@ -181,7 +182,7 @@ public final class PushQueue {
 
     /** Grants a permit to the oldest queued ticket, if the limits allow. The caller must not hold the lock. */
     void startNext() {
-        QueueTicket next;
+        QueuedRequest next;
         synchronized (this) {
             next = ready.peek();
             if (next == null
@@ -197,11 +198,11 @@ public final class PushQueue {
         next.executor().execute(() -> start(next));
     }
 
-    private void start(QueueTicket ticket) {
+    private void start(QueuedRequest ticket) {
         Runnable action;
         synchronized (this) {
             isStarting = false;
-            action = ticket.endWait();
+            action = ticket.admit();
         }
         startNext();
         action.run();

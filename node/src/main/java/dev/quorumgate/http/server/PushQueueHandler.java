@@ -18,7 +18,7 @@ import org.eclipse.jetty.util.Callback;
  * Javalin immediately. Expects a {@link NormalizedRequest}.
  */
 public final class PushQueueHandler extends Handler.Wrapper {
-    private static final String TICKET_ATTRIBUTE = QueueTicket.class.getName();
+    private static final String TICKET_ATTRIBUTE = QueuedRequest.class.getName();
 
     private final PushQueue queue;
     private final RequestBodies bodies;
@@ -41,7 +41,7 @@ public final class PushQueueHandler extends Handler.Wrapper {
         if (!isWriteRequest(request)) {
             return super.handle(request, response, callback);
         }
-        QueueTicket ticket = queue.newTicket(
+        QueuedRequest ticket = queue.newTicket(
                 bodies.memory().newReservation(),
                 request.getConnectionMetaData().getConnector().getExecutor());
         ticket.declareBody(request.getLength(), request.getHeaders().contains(HttpHeader.CONTENT_ENCODING));
@@ -59,7 +59,7 @@ public final class PushQueueHandler extends Handler.Wrapper {
      * Reserves the initial memory for a request body. With HTTP/2, the first bytes of a paused body are buffered on the
      * heap rather than in the socket, so they are charged to the queue.
      */
-    private CompletableFuture<Boolean> reserveBodyMemory(Request request, QueueTicket ticket) {
+    private CompletableFuture<Boolean> reserveBodyMemory(Request request, QueuedRequest ticket) {
         CompletableFuture<Boolean> reserved =
                 bodies.reserveInitialMemory(request, ticket).thenApply(granted -> true);
         if (!reserved.isDone() && request.getConnectionMetaData().getHttpVersion() == HttpVersion.HTTP_2) {
@@ -93,17 +93,17 @@ public final class PushQueueHandler extends Handler.Wrapper {
      */
     public static void rejectDeleteIfQueueFull(Context ctx) {
         if (ctx.method().equals(HandlerType.DELETE)) {
-            ticketOf(Requests.originalRequest(ctx)).ifPresent(QueueTicket::throwIfRejected);
+            ticketOf(Requests.originalRequest(ctx)).ifPresent(QueuedRequest::throwIfRejected);
         }
     }
 
     /** Closes a request's queue ticket. Call this before sending the response, which the client may be slow to read. */
     public static void closeTicket(Context ctx) {
-        ticketOf(Requests.originalRequest(ctx)).ifPresent(QueueTicket::close);
+        ticketOf(Requests.originalRequest(ctx)).ifPresent(QueuedRequest::close);
     }
 
     /** Returns a request's queue ticket, or empty for a read request. */
-    static Optional<QueueTicket> ticketOf(Request request) {
-        return Optional.ofNullable((QueueTicket) request.getAttribute(TICKET_ATTRIBUTE));
+    static Optional<QueuedRequest> ticketOf(Request request) {
+        return Optional.ofNullable((QueuedRequest) request.getAttribute(TICKET_ATTRIBUTE));
     }
 }

@@ -100,7 +100,7 @@ public final class RequestBodies {
      * Reserves the initial memory for a body. The request waits for this memory before it gets its queue permit,
      * because a request uses far less memory outside Javalin.
      */
-    CompletableFuture<Void> reserveInitialMemory(Request request, QueueTicket ticket) {
+    CompletableFuture<Void> reserveInitialMemory(Request request, QueuedRequest ticket) {
         long declaredLength = declaredLength(request);
         return isTinyBody(declaredLength) || declaredLength > limit.bytes()
                 ? COMPLETED
@@ -124,10 +124,10 @@ public final class RequestBodies {
     }
 
     private CompletableFuture<ByteBuilder> read(Request request) {
-        Optional<QueueTicket> ticket = PushQueueHandler.ticketOf(request);
+        Optional<QueuedRequest> ticket = PushQueueHandler.ticketOf(request);
         long declaredLength = declaredLength(request);
         try {
-            ticket.ifPresent(QueueTicket::throwIfRejected);
+            ticket.ifPresent(QueuedRequest::throwIfRejected);
         } catch (RequestException queueFull) {
             return CompletableFuture.failedFuture(queueFull);
         }
@@ -332,16 +332,16 @@ public final class RequestBodies {
 
     private final class BufferingReader extends BodyReader {
         private final long declaredLength;
-        private final Optional<QueueTicket> ticket;
+        private final Optional<QueuedRequest> ticket;
         private final BodyMemoryBudget.Reservation reservation;
         private final long pausedBeforeNanos;
         private ByteBuilder bytes;
 
-        BufferingReader(Request request, long declaredLength, Optional<QueueTicket> ticket) {
+        BufferingReader(Request request, long declaredLength, Optional<QueuedRequest> ticket) {
             super(request);
             this.declaredLength = declaredLength;
             this.ticket = ticket;
-            this.reservation = ticket.map(QueueTicket::bodyReservation).orElseGet(memory::newReservation);
+            this.reservation = ticket.map(QueuedRequest::bodyReservation).orElseGet(memory::newReservation);
             this.pausedBeforeNanos = reservation.pausedNanos();
             this.bytes = new ByteBuilder(initialCapacity(declaredLength));
         }
@@ -379,7 +379,7 @@ public final class RequestBodies {
 
         @Override
         void onFirstWait() {
-            ticket.ifPresent(QueueTicket::yieldPermit);
+            ticket.ifPresent(QueuedRequest::yieldPermit);
         }
 
         @Override

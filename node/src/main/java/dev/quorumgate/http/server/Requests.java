@@ -101,14 +101,14 @@ public final class Requests {
      */
     public static Client clientOf(Context ctx) {
         Request request = originalRequest(ctx);
-        Optional<QueueTicket> ticket = PushQueueHandler.ticketOf(request);
+        Optional<QueuedRequest> ticket = PushQueueHandler.ticketOf(request);
         return new Client(
                 false,
                 userNames(ctx),
                 Actor.of(userNames(ctx), remoteAddress(ctx)),
                 new RequestLine(method(ctx), rawPath(ctx), Objects.requireNonNullElse(ctx.queryString(), "")),
                 Client.hashIdempotencyKey(header(ctx, "Idempotency-Key")),
-                () -> ticket.map(QueueTicket::waitTimes).orElse(Client.WaitTimes.NONE),
+                () -> ticket.map(QueuedRequest::waitTimes).orElse(Client.WaitTimes.NONE),
                 PeekingEndPoint.newDisconnectCheck(request),
                 request.getConnectionMetaData().getConnector().getExecutor());
     }

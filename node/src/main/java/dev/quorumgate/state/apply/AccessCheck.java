@@ -3,7 +3,7 @@ package dev.quorumgate.state.apply;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import java.util.Optional;
 
 /**
@@ -11,7 +11,7 @@ import java.util.Optional;
  * the command is allowed. The keys of a multi-group deletion or a restore are checked later, as they are processed,
  * because the command may pause before it reaches them.
  */
-record AccessCheck(Permissions permissions, EntryWorkMeter work) implements Command.Visitor<Optional<String>> {
+record AccessCheck(Permissions permissions, EntryWorkLimiter work) implements Command.Visitor<Optional<String>> {
     @Override
     public Optional<String> visitPush(Command.Push push) {
         return permissions.checkForGroup(Permission.PUSH, push.key());

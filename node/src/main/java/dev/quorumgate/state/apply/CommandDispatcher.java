@@ -6,8 +6,8 @@ import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.exports.ExportExecutor;
 import dev.quorumgate.state.restore.BackupImportExecutor;
-import dev.quorumgate.state.restore.Format8Restore;
-import dev.quorumgate.state.restore.Format8SeriesRestore;
+import dev.quorumgate.state.restore.LogFormat8GroupRestorer;
+import dev.quorumgate.state.restore.LogFormat8SeriesRestorer;
 import dev.quorumgate.state.restore.UndoExecutor;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.runs.Run;
@@ -109,7 +109,7 @@ record CommandDispatcher(EntryContext entry, Caller caller) implements Command.V
     public Outcome visitRestore(Command.Restore restore) {
         return entry.format().mergesOnUndo()
                 ? new UndoExecutor(entry, caller).restoreGroups(restore)
-                : new Format8Restore(entry, caller, restore).apply();
+                : new LogFormat8GroupRestorer(entry, caller, restore).apply();
     }
 
     @Override
@@ -121,7 +121,7 @@ record CommandDispatcher(EntryContext entry, Caller caller) implements Command.V
     public Outcome visitRestoreSeries(Command.RestoreSeries restore) {
         return entry.format().mergesOnUndo()
                 ? new UndoExecutor(entry, caller).restoreSeries(restore)
-                : new Format8SeriesRestore(entry, caller, restore).apply();
+                : new LogFormat8SeriesRestorer(entry, caller, restore).apply();
     }
 
     @Override

@@ -7,7 +7,7 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.Refusal;
 import dev.quorumgate.state.view.StateView;
@@ -116,7 +116,7 @@ public final class CommandExecutor {
             if (shouldKeepChanges(unwrapped, outcome)) {
                 return outcome;
             }
-        } catch (EntryWorkMeter.LimitExceededException e) {
+        } catch (EntryWorkLimiter.LimitExceededException e) {
             outcome = entry.workMeter().hasReducedLimit()
                     ? new Outcome.Deferred()
                     : Refusal.from(e, entry.workMeter()).toOutcome(0);

@@ -17,7 +17,7 @@ import dev.quorumgate.state.select.Selection;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.Backlog;
 import dev.quorumgate.state.view.DeletedGroup;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.LastSuccess;
 import java.util.ArrayList;
@@ -36,7 +36,7 @@ final class DeletionExecutor {
     private final EntryContext entry;
     private final Caller caller;
     private final GroupsDelta delta;
-    private final EntryWorkMeter work;
+    private final EntryWorkLimiter work;
     private final RunRetention runRetention;
 
     /** The command's result so far. Its ID identifies the deletion in the trash. */
@@ -63,7 +63,7 @@ final class DeletionExecutor {
         List<GroupingKey> permitted = new ArrayList<>();
         int[] visited = {0};
         delta.byKey().visitFrom(GroupingKey.ofJob(key.job()), (groupKey, group) -> {
-            if (!groupKey.job().equals(key.job()) || work.hasUsedUnits(EntryWorkMeter.SLICE_UNITS)) {
+            if (!groupKey.job().equals(key.job()) || work.hasUsedUnits(EntryWorkLimiter.SLICE_UNITS)) {
                 return false;
             }
             work.spendExempt(1, 0);
@@ -128,7 +128,7 @@ final class DeletionExecutor {
      */
     private OptionalLong countMatching(GroupSelector selector, long seenSequence) {
         long[] count = {0};
-        Optional<GroupingKey> resumeKey = new GroupScan(delta, EntryWorkMeter.SLICE_UNITS)
+        Optional<GroupingKey> resumeKey = new GroupScan(delta, EntryWorkLimiter.SLICE_UNITS)
                 .run(
                         selector,
                         GroupScan.FIRST_KEY,
@@ -226,7 +226,9 @@ final class DeletionExecutor {
      * most deletions complete within it.
      */
     private static long workLimit(boolean isContinued) {
-        return isContinued ? EntryWorkMeter.SLICE_UNITS : EntryWorkMeter.COMMAND_UNITS - EntryWorkMeter.SLICE_UNITS / 2;
+        return isContinued
+                ? EntryWorkLimiter.SLICE_UNITS
+                : EntryWorkLimiter.COMMAND_UNITS - EntryWorkLimiter.SLICE_UNITS / 2;
     }
 
     Outcome expire(Command.Expire command) {
@@ -236,7 +238,7 @@ final class DeletionExecutor {
         }
         long alreadyExpired = 0;
         int done = 0;
-        for (; done < command.keys().size() && !work.hasUsedUnits(EntryWorkMeter.SLICE_UNITS); done++) {
+        for (; done < command.keys().size() && !work.hasUsedUnits(EntryWorkLimiter.SLICE_UNITS); done++) {
             GroupingKey key = command.keys().get(done);
             Group group = delta.group(key);
             // If a key occurs twice, its first expiry has restarted its TTL.

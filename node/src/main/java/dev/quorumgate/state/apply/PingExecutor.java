@@ -12,10 +12,10 @@ import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.PingSettings;
 import dev.quorumgate.state.runs.Run;
-import dev.quorumgate.state.runs.RunFamilies;
 import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
@@ -28,7 +28,7 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Applies a ping by updating its group's run history and the {@link RunFamilies} gauges that expose it. Single-use. */
+/** Applies a ping by updating its group's run history and the {@link PingGauges} gauges that expose it. Single-use. */
 final class PingExecutor {
 
     private final EntryContext entry;
@@ -36,7 +36,7 @@ final class PingExecutor {
     private final GroupsDelta delta;
     private final Command.Ping ping;
     private final GroupingKey key;
-    private final Map<RunFamilies, Double> gaugeValues = new EnumMap<>(RunFamilies.class);
+    private final Map<PingGauges, Double> gaugeValues = new EnumMap<>(PingGauges.class);
 
     PingExecutor(EntryContext entry, Caller caller, Command.Ping ping) {
         this.entry = entry;
@@ -72,7 +72,7 @@ final class PingExecutor {
         }
         RunHistory runs = switch (ping.signal()) {
             case START -> {
-                gaugeValues.put(RunFamilies.START, TimeFamilies.toSeconds(entry.timeNanos()));
+                gaugeValues.put(PingGauges.START, TimeFamilies.toSeconds(entry.timeNanos()));
                 yield previous.runs()
                         .with(pings.releaseRunId(start.id()).withStart(start).appendLog(ping.output()));
             }
@@ -105,7 +105,7 @@ final class PingExecutor {
             updated = runs.without(Warning.Kind.SETTINGS);
             if (!entry.format().supportsGroupPingSettings()) {
                 Optional<String> parseError = error;
-                error = new Format8Settings(entry, caller, ping, key)
+                error = new LogFormat8PingSettings(entry, caller, ping, key)
                         .store(settings)
                         .or(() -> parseError);
             } else if (canPushToWholeCheck(settings)) {
@@ -146,11 +146,11 @@ final class PingExecutor {
         pings.lastFinishedRun()
                 .flatMap(Run::duration)
                 .ifPresent(
-                        duration -> gaugeValues.put(RunFamilies.DURATION, TimeFamilies.toSeconds(duration.toNanos())));
-        gaugeValues.put(RunFamilies.END, TimeFamilies.toSeconds(entry.timeNanos()));
-        gaugeValues.put(RunFamilies.EXIT_CODE, end.value());
+                        duration -> gaugeValues.put(PingGauges.DURATION, TimeFamilies.toSeconds(duration.toNanos())));
+        gaugeValues.put(PingGauges.END, TimeFamilies.toSeconds(entry.timeNanos()));
+        gaugeValues.put(PingGauges.EXIT_CODE, end.value());
         if (!end.isFailure()) {
-            gaugeValues.put(RunFamilies.SUCCESS, TimeFamilies.toSeconds(entry.timeNanos()));
+            gaugeValues.put(PingGauges.SUCCESS, TimeFamilies.toSeconds(entry.timeNanos()));
         }
         return entry.runRecorder().updateRunTimes(key, runs.with(pings));
     }
@@ -159,12 +159,12 @@ final class PingExecutor {
         List<GroupFamily> written = new ArrayList<>();
         gaugeValues.forEach((family, value) -> written.add(new GroupFamily(
                 family.createGauge(key, value), caller.sequence(), entry.timeNanos(), delta.renewalNanos())));
-        String duration = RunFamilies.DURATION.metricName();
+        String duration = PingGauges.DURATION.metricName();
         boolean losesDuration = ping.signal().isRunEnd()
-                && !gaugeValues.containsKey(RunFamilies.DURATION)
+                && !gaugeValues.containsKey(PingGauges.DURATION)
                 && previous.families().get(duration) != null;
         boolean isPush = entry.format().failedPingsKeepPushTime()
-                ? gaugeValues.containsKey(RunFamilies.SUCCESS)
+                ? gaugeValues.containsKey(PingGauges.SUCCESS)
                 : ping.signal().isRunEnd();
         // A success counts as a push, but must not hide that the last metrics push was rejected.
         long pushTimeNanos = isPush && previous.isLastPushSuccessful() ? entry.timeNanos() : previous.pushTimeNanos();

@@ -15,7 +15,7 @@ import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.PushTransaction;
 import dev.quorumgate.state.entry.Totals;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Refusal;
 import java.util.ArrayList;
@@ -87,7 +87,7 @@ final class PushWriter {
             return refusal;
         } catch (NotAddableException e) {
             return Refusal.from(e);
-        } catch (EntryWorkMeter.LimitExceededException e) {
+        } catch (EntryWorkLimiter.LimitExceededException e) {
             return Refusal.from(e, entry.workMeter());
         }
     }

@@ -11,7 +11,7 @@ import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Backlog;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -89,7 +89,7 @@ final class RulesExecutor {
 
     private static Optional<GroupingKey> countRuleUsage(
             GroupsDelta delta, GroupSelector selector, GroupingKey from, List<ActiveRules.Usage> usage, int ruleIndex) {
-        return new GroupScan(delta, EntryWorkMeter.SLICE_UNITS)
+        return new GroupScan(delta, EntryWorkLimiter.SLICE_UNITS)
                 .run(
                         selector,
                         from,

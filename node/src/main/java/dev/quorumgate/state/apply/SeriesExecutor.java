@@ -20,7 +20,7 @@ import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.DeletedGroup;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
@@ -62,7 +62,9 @@ final class SeriesExecutor {
     Outcome apply(Command.ChangeSeries command) {
         long deletionId = command.deletionId().orElse(caller.sequence());
         int done = 0;
-        for (; done < command.series().size() && !entry.workMeter().hasUsedUnits(EntryWorkMeter.SLICE_UNITS); done++) {
+        for (;
+                done < command.series().size() && !entry.workMeter().hasUsedUnits(EntryWorkLimiter.SLICE_UNITS);
+                done++) {
             MetricFamily selected = command.series().get(done);
             GroupFamily stored = delta.family(key, selected.name());
             Refusal refusal = stored == null ? null : applyAction(command.action(), stored, selected);

@@ -3,7 +3,7 @@ package dev.quorumgate.state.command;
 import dev.quorumgate.metrics.model.MetricFamily;
 
 /**
- * The extra work units that {@code EntryWorkMeter} grants a command in proportion to its size. The values are part of
+ * The extra work units that {@code EntryWorkLimiter} grants a command in proportion to its size. The values are part of
  * the log format.
  *
  * @param perFurtherGroup the units for each group of a request after the first

@@ -4,7 +4,7 @@ import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.LabelNameSets;
 import dev.quorumgate.state.view.SeriesFinder;
@@ -76,7 +76,7 @@ final class DuplicateCandidateFinder {
         return !hasSeries;
     }
 
-    /** Returns the work done so far, in bytes as counted by {@link EntryWorkMeter}. */
+    /** Returns the work done so far, in bytes as counted by {@link EntryWorkLimiter}. */
     long workBytes() {
         return workBytes;
     }
@@ -91,7 +91,7 @@ final class DuplicateCandidateFinder {
 
     /** Advances the search, usually by one series. */
     void advance() {
-        workBytes += EntryWorkMeter.BYTES_PER_UNIT / 2 + series.valueStart() - series.labelsStart();
+        workBytes += EntryWorkLimiter.BYTES_PER_UNIT / 2 + series.valueStart() - series.labelsStart();
         if (!compareLabelsWithPrevious() && !tryFindLabelSubsets()) {
             return;
         }
@@ -153,7 +153,7 @@ final class DuplicateCandidateFinder {
         WorkBudget budget =
                 new WorkBudget(FIRST_TRIAL_STEPS + groups.labelSubsets().abortedSearchWork());
         labelSubsets = groups.labelSubsets().findSubsets(names, keyLabelNames, budget);
-        workBytes += budget.unitsSpent() * EntryWorkMeter.BYTES_PER_UNIT;
+        workBytes += budget.unitsSpent() * EntryWorkLimiter.BYTES_PER_UNIT;
         candidateBySubset = new Candidate[labelSubsets.size()];
         isChanged = new boolean[names.size()];
         Arrays.fill(isChanged, true);
@@ -162,12 +162,12 @@ final class DuplicateCandidateFinder {
 
     private List<Label> decodeLabels() {
         List<Label> labels = series.labels();
-        workBytes += labels.size() * EntryWorkMeter.BYTES_PER_UNIT / 2;
+        workBytes += labels.size() * EntryWorkLimiter.BYTES_PER_UNIT / 2;
         return labels;
     }
 
     private @Nullable Candidate findCandidate(GroupingKey key) {
-        workBytes += (LOOKUP_STEPS + key.labels().size()) * EntryWorkMeter.BYTES_PER_UNIT + 4L * key.encoded().length;
+        workBytes += (LOOKUP_STEPS + key.labels().size()) * EntryWorkLimiter.BYTES_PER_UNIT + 4L * key.encoded().length;
         Candidate candidate = candidates.get(key);
         if (candidate == null && holders.get(key) != null) {
             GroupFamily other = groups.requireFamily(key, name);

@@ -3,7 +3,7 @@ package dev.quorumgate.state.delta;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.FamilyIndexEntry;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.PackedFamilies;
@@ -32,9 +32,9 @@ final class DuplicateSeriesSearch extends DuplicateSearch {
     private static final long SCAN_ONLY_COMPARISONS_MAX = 4;
 
     private final GroupsDelta groups;
-    private final EntryWorkMeter work;
+    private final EntryWorkLimiter work;
 
-    DuplicateSeriesSearch(GroupsDelta groups, EntryWorkMeter work) {
+    DuplicateSeriesSearch(GroupsDelta groups, EntryWorkLimiter work) {
         this.groups = groups;
         this.work = work;
     }
@@ -47,7 +47,7 @@ final class DuplicateSeriesSearch extends DuplicateSearch {
 
     @Override
     boolean isWorkLimitExceeded() {
-        return false; // EntryWorkMeter throws instead
+        return false; // EntryWorkLimiter throws instead
     }
 
     @Override
@@ -61,15 +61,15 @@ final class DuplicateSeriesSearch extends DuplicateSearch {
     }
 
     /**
-     * Returns the cost of reading a family from its group, in bytes as counted by {@link EntryWorkMeter}. Only small
+     * Returns the cost of reading a family from its group, in bytes as counted by {@link EntryWorkLimiter}. Only small
      * families must be unpacked.
      */
     static long estimateReadCost(GroupFamily family) {
         long bytes = family.byteCount();
-        return READ_STEPS * EntryWorkMeter.BYTES_PER_UNIT + (bytes > PackedFamilies.METRIC_BYTES_MAX ? 0 : bytes);
+        return READ_STEPS * EntryWorkLimiter.BYTES_PER_UNIT + (bytes > PackedFamilies.METRIC_BYTES_MAX ? 0 : bytes);
     }
 
-    /** The state of one interleaved lookup and scan. Work is measured in bytes, as in {@link EntryWorkMeter}. */
+    /** The state of one interleaved lookup and scan. Work is measured in bytes, as in {@link EntryWorkLimiter}. */
     private final class InterleavedSearch {
         private final SortedTree<GroupingKey, Integer> holders;
         private final GroupingKey key;
@@ -94,7 +94,7 @@ final class DuplicateSeriesSearch extends DuplicateSearch {
         }
 
         List<GroupingKey> run() {
-            work.spendExempt(EntryWorkMeter.Kind.COMPARISONS, READ_STEPS, 0);
+            work.spendExempt(EntryWorkLimiter.Kind.COMPARISONS, READ_STEPS, 0);
             String job = key.job();
             holders.visitFrom(
                     GroupingKey.ofJob(job), (other, duplicates) -> other.job().equals(job) && visitGroup(other));
@@ -137,9 +137,9 @@ final class DuplicateSeriesSearch extends DuplicateSearch {
 
         private void spendWork(long bytes, boolean canFail) {
             if (canFail) {
-                work.spend(EntryWorkMeter.Kind.COMPARISONS, 0, bytes);
+                work.spend(EntryWorkLimiter.Kind.COMPARISONS, 0, bytes);
             } else {
-                work.spendExempt(EntryWorkMeter.Kind.COMPARISONS, 0, bytes);
+                work.spendExempt(EntryWorkLimiter.Kind.COMPARISONS, 0, bytes);
             }
         }
     }

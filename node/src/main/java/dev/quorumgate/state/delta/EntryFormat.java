@@ -4,7 +4,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.WorkAllowance;
 import dev.quorumgate.state.runs.PushHistory;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.StateView;
 
 /**
@@ -60,7 +60,8 @@ public final class EntryFormat {
     }
 
     /**
-     * Returns whether {@link EntryWorkMeter} enforces limits. Older entries only count their work, and keep no backlog.
+     * Returns whether {@link EntryWorkLimiter} enforces limits. Older entries only count their work, and keep no
+     * backlog.
      */
     public boolean enforcesWorkLimits() {
         return number >= LogFormat.BOUNDED_WORK;

@@ -11,7 +11,7 @@ import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Backlog;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
@@ -41,7 +41,7 @@ public final class GroupsDelta {
     private static final long RUN_HASH_WORK_PER_BYTE = 4;
 
     private final EntryFormat format;
-    private final EntryWorkMeter work;
+    private final EntryWorkLimiter work;
     private final SelectorMatcher matcher;
     private final LabelSubsetCache labelSubsets = new LabelSubsetCache(this::labelNameSets);
     private final NameIndexDelta nameIndex;
@@ -70,7 +70,7 @@ public final class GroupsDelta {
 
     public GroupsDelta(StateView base, EntryFormat format) {
         this.format = format;
-        this.work = new EntryWorkMeter(format.enforcesWorkLimits(), format.workAllowance());
+        this.work = new EntryWorkLimiter(format.enforcesWorkLimits(), format.workAllowance());
         this.matcher = new MeteredSelectorMatcher(work);
         this.backlog = format.enforcesWorkLimits() && !base.backlog().isEnabled() ? Backlog.EMPTY : base.backlog();
         this.byKey = base.byKey();
@@ -89,7 +89,7 @@ public final class GroupsDelta {
         return format;
     }
 
-    public EntryWorkMeter workMeter() {
+    public EntryWorkLimiter workMeter() {
         return work;
     }
 

@@ -18,7 +18,7 @@ import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.DeletedGroup;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupTombstones;
 import dev.quorumgate.state.view.History;
@@ -43,7 +43,7 @@ public final class HistoryDelta {
      * The work units that one entry may spend per table on evicting expired or excess rows. Later entries evict the
      * rest; until then, expired rows are treated as removed.
      */
-    private static final long EVICTION_STEPS_MAX = EntryWorkMeter.SLICE_UNITS / 8;
+    private static final long EVICTION_STEPS_MAX = EntryWorkLimiter.SLICE_UNITS / 8;
 
     private static final long KEY_STEPS = 15;
     private static final long JOB_STEPS = 10;
@@ -57,7 +57,7 @@ public final class HistoryDelta {
 
     private final StateView baseView;
     private final GroupsDelta groups;
-    private final EntryWorkMeter work;
+    private final EntryWorkLimiter work;
     private final EntryFormat format;
     private final TableQuota quota;
     private final long timeNanos;
@@ -211,7 +211,7 @@ public final class HistoryDelta {
                                 .findSetting(key, Rule::schedule, groups.matcher())
                                 .isPresent())) {
             work.spendExempt(TOMBSTONE_STEPS, 4 * group.runs().bytes());
-            history = history.with(Format8GroupTombstones.addAndEvict(history.tombstones(), group));
+            history = history.with(LogFormat8GroupTombstones.addAndEvict(history.tombstones(), group));
         }
     }
 

@@ -5,7 +5,7 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.RefusalMessageBuilder;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.Refusal;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +33,7 @@ public final class PushCheck {
         try {
             changes.run();
             refusal = validate(key);
-        } catch (EntryWorkMeter.LimitExceededException e) {
+        } catch (EntryWorkLimiter.LimitExceededException e) {
             refusal = Refusal.from(e, delta.workMeter());
         }
         if (refusal != null) {

@@ -7,7 +7,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.senders.Sender;
 import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.senders.StreamValues;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -23,7 +23,7 @@ public final class SendersDelta {
     private static final long SENDER_STEPS = 40;
     private static final long POINT_STEPS = 10;
     private static final int DECODED_BYTES_PER_STEP = 4;
-    private static final long TOMBSTONE_BYTES_PER_STEP = 8 * EntryWorkMeter.BYTES_PER_UNIT;
+    private static final long TOMBSTONE_BYTES_PER_STEP = 8 * EntryWorkLimiter.BYTES_PER_UNIT;
 
     /** The size above which a metadata row is cleared, because each export copies the row. */
     private static final long METADATA_ROW_BYTES_MAX = 1 << 20;
@@ -32,7 +32,7 @@ public final class SendersDelta {
     private static final long EXTRA_FREED_BYTES = 16 << 10;
 
     private final HistoryDelta history;
-    private final EntryWorkMeter work;
+    private final EntryWorkLimiter work;
     private final int partition;
     private final long timeNanos;
     private final SortedMap<Long, MutableRow> senders = new TreeMap<>();
@@ -65,7 +65,7 @@ public final class SendersDelta {
         }
     }
 
-    public SendersDelta(HistoryDelta history, EntryWorkMeter work, String job, long timeNanos) {
+    public SendersDelta(HistoryDelta history, EntryWorkLimiter work, String job, long timeNanos) {
         this.history = history;
         this.work = work;
         this.partition = Senders.partitionOf(job);
@@ -87,7 +87,7 @@ public final class SendersDelta {
     public @Nullable Metric readLastValue(StreamIds stream, int bytes) {
         byte[] existing = openSenderRow(stream).get(stream.id());
         work.spend(
-                EntryWorkMeter.Kind.SENDERS,
+                EntryWorkLimiter.Kind.SENDERS,
                 POINT_STEPS + (bytes + (existing == null ? 0 : existing.length)) / DECODED_BYTES_PER_STEP,
                 0);
         return existing == null ? null : CumulativeToDelta.decodeValue(existing);
@@ -124,7 +124,7 @@ public final class SendersDelta {
      */
     public long tombstoneSeenNanos(long id) {
         work.spendExempt(
-                EntryWorkMeter.Kind.SENDERS, 0, history.senders().tombstones().averagePageBytes() / 4);
+                EntryWorkLimiter.Kind.SENDERS, 0, history.senders().tombstones().averagePageBytes() / 4);
         return history.senders().tombstones().lastExportNanos(id);
     }
 
@@ -136,7 +136,7 @@ public final class SendersDelta {
 
     /** Returns a sender's {@link Sender#seenNanos} from before this export, or 0 if the sender is unknown. */
     public long seenNanos(long sender) {
-        work.spendExempt(EntryWorkMeter.Kind.SENDERS, POINT_STEPS, 0);
+        work.spendExempt(EntryWorkLimiter.Kind.SENDERS, POINT_STEPS, 0);
         Sender existing = history.senders().byId().get(sender);
         return existing == null ? 0 : existing.seenNanos();
     }
@@ -152,7 +152,7 @@ public final class SendersDelta {
                     ? StreamValues.NONE
                     : existing.values();
             work.spendExempt(
-                    EntryWorkMeter.Kind.SENDERS, SENDER_STEPS + values.size() / 4, 3L * values.packedBytes().length);
+                    EntryWorkLimiter.Kind.SENDERS, SENDER_STEPS + values.size() / 4, 3L * values.packedBytes().length);
             return new MutableRow(new Sender(id, partition, startNanos, timeNanos, false, values));
         });
         pending.put(id, row);
@@ -173,7 +173,7 @@ public final class SendersDelta {
         Sender existing = history.senders().byId().get(stream.sender());
         // Charge the work of writing the sender back.
         work.spend(
-                EntryWorkMeter.Kind.SENDERS,
+                EntryWorkLimiter.Kind.SENDERS,
                 SENDER_STEPS + (existing == null ? 0 : existing.values().size() / 4),
                 existing == null ? 0 : 3 * existing.bytes());
         return new MutableRow(
@@ -230,14 +230,14 @@ public final class SendersDelta {
             }
         }
         if (exportId != 0) {
-            work.spendExempt(EntryWorkMeter.Kind.SENDERS, SENDER_STEPS, 0);
+            work.spendExempt(EntryWorkLimiter.Kind.SENDERS, SENDER_STEPS, 0);
             next = next.with(new Sender(exportId, partition, 0, timeNanos, false, StreamValues.NONE));
         }
         long quota = Math.min(bytesMax, history.quota().senderBytes());
         while (next.bytes() > Math.max(quota, Math.max(0, bytesBefore - EXTRA_FREED_BYTES))) {
             long bytes = next.bytes();
             next = history.evictOneSender(next);
-            work.spendExempt(EntryWorkMeter.Kind.SENDERS, estimateEvictionCost(next), bytes - next.bytes());
+            work.spendExempt(EntryWorkLimiter.Kind.SENDERS, estimateEvictionCost(next), bytes - next.bytes());
         }
         history.setSenders(next);
     }

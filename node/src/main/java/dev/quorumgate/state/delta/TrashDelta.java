@@ -2,7 +2,7 @@ package dev.quorumgate.state.delta;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.view.DeletedGroup;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Trash;
 import java.util.ArrayList;
@@ -20,7 +20,7 @@ public final class TrashDelta {
 
     private final GroupsDelta groups;
     private final EntryFormat format;
-    private final EntryWorkMeter work;
+    private final EntryWorkLimiter work;
     private final long timeNanos;
     private final long bytesMax;
     private final Consumer<GroupingKey> onEvicted;
@@ -153,13 +153,13 @@ public final class TrashDelta {
      */
     public void shrink() {
         if (format.supportsHistoryAndTrash()) {
-            shrinkTo(bytesMax, EntryWorkMeter.SLICE_UNITS / 2);
+            shrinkTo(bytesMax, EntryWorkLimiter.SLICE_UNITS / 2);
         }
     }
 
     /** Resumes a {@link #shrink} that paused at its work limit. */
     public void continueShrinking() {
-        groups.backlog().trashBytesGoal().ifPresent(goal -> shrinkTo(goal, EntryWorkMeter.SLICE_UNITS));
+        groups.backlog().trashBytesGoal().ifPresent(goal -> shrinkTo(goal, EntryWorkLimiter.SLICE_UNITS));
     }
 
     private void shrinkTo(long bytes, long stepsMax) {

@@ -5,7 +5,7 @@ import dev.quorumgate.state.delta.EntryFormat;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.HistoryDelta;
 import dev.quorumgate.state.delta.TrashDelta;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.StateView;
 
 /**
@@ -40,7 +40,7 @@ public final class EntryContext {
         return timeNanos;
     }
 
-    public EntryWorkMeter workMeter() {
+    public EntryWorkLimiter workMeter() {
         return groups.workMeter();
     }
 

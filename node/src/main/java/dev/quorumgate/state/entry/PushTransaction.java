@@ -5,7 +5,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.PushCheck;
-import dev.quorumgate.state.runs.RunFamilies;
+import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
@@ -118,7 +118,7 @@ public final class PushTransaction {
         List<String> others = old.families().namesExcept(written);
         return old.runs().isEmpty()
                 ? others
-                : others.stream().filter(name -> !RunFamilies.isRunFamily(name)).toList();
+                : others.stream().filter(name -> !PingGauges.isPingGauge(name)).toList();
     }
 
     /** Returns the group's last failure, either in this cluster or in the gateway that the group is imported from. */

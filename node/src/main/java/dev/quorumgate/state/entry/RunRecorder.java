@@ -12,7 +12,7 @@ import dev.quorumgate.state.runs.ProcessHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.RunHistory;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.Group;
 import java.util.List;
 import java.util.Objects;
@@ -151,7 +151,7 @@ public final class RunRecorder {
                     isEvaluated = delta.format().supportsRunCounters();
                     delta.workMeter()
                             .spend(
-                                    EntryWorkMeter.Kind.RULES,
+                                    EntryWorkLimiter.Kind.RULES,
                                     SERIES_STEPS * family.metricCount() + condition.workToMatch(family),
                                     0);
                     Optional<FailureCondition.Match> match = condition.findFirstMatch(family);

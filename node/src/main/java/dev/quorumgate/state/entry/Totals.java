@@ -13,7 +13,7 @@ import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.series.SeriesTree;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.FamilyIndexEntry;
 import dev.quorumgate.state.view.GroupFamily;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class Totals {
     private static final String BUCKET_LABEL = "le";
 
     private final GroupsDelta delta;
-    private final EntryWorkMeter work;
+    private final EntryWorkLimiter work;
     private final long timeNanos;
 
     public Totals(GroupsDelta delta, long timeNanos) {
@@ -105,7 +105,7 @@ public final class Totals {
     }
 
     private boolean allSeriesHaveLabel(MetricFamily family, Label label) {
-        work.spendExempt(EntryWorkMeter.Kind.TOTALS, family.metricCount(), DECODED_LABEL_BYTES * family.byteCount());
+        work.spendExempt(EntryWorkLimiter.Kind.TOTALS, family.metricCount(), DECODED_LABEL_BYTES * family.byteCount());
         for (MetricCursor series = family.cursor(); series.nextMetric(); ) {
             if (!series.labels().contains(label)) {
                 return false;
@@ -179,7 +179,9 @@ public final class Totals {
         return tree != null
                 ? tree
                 : SeriesTree.of(
-                        family.family(), renewedNanos, steps -> work.spendExempt(EntryWorkMeter.Kind.TOTALS, steps, 0));
+                        family.family(),
+                        renewedNanos,
+                        steps -> work.spendExempt(EntryWorkLimiter.Kind.TOTALS, steps, 0));
     }
 
     public GroupFamily compact(GroupFamily family) {
@@ -187,6 +189,6 @@ public final class Totals {
     }
 
     public void spendWork(long steps) {
-        work.spend(EntryWorkMeter.Kind.TOTALS, steps, 0);
+        work.spend(EntryWorkLimiter.Kind.TOTALS, steps, 0);
     }
 }

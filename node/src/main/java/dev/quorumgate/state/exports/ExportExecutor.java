@@ -17,7 +17,7 @@ import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.PushTransaction;
 import dev.quorumgate.state.entry.Totals;
 import dev.quorumgate.state.series.SeriesTree;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Refusal;
@@ -38,7 +38,7 @@ public final class ExportExecutor {
      * The number of work units after which a metric's points are no longer bisected to isolate an invalid point. Part
      * of the log format.
      */
-    private static final long SEARCH_STEPS_MAX = EntryWorkMeter.COMMAND_UNITS / 2;
+    private static final long SEARCH_STEPS_MAX = EntryWorkLimiter.COMMAND_UNITS / 2;
 
     private static final String EVICTED_SENDER_MESSAGE =
             "their process started before one that the cluster has forgotten, so they may have counted already."
@@ -77,7 +77,7 @@ public final class ExportExecutor {
         this.aggregator =
                 entry.format().supportsProcessTracking() && export.process().isPresent()
                         ? new ProcessExport(entry, caller, export, senders, key, aggregation)
-                        : new Format7Export(entry, export, senders, key, aggregation);
+                        : new LogFormat7ExportAggregator(entry, export, senders, key, aggregation);
     }
 
     public static Outcome apply(EntryContext entry, Caller caller, Command.Export export) {

@@ -11,7 +11,7 @@ import dev.quorumgate.metrics.sum.Increments;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.series.SeriesTree;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.FamilyIndexEntry;
 import dev.quorumgate.state.view.GroupFamily;
 import java.util.function.Consumer;
@@ -41,7 +41,7 @@ record ExportedTotals(EntryContext entry, Aggregation aggregation, Consumer<Warn
             if (stored != null
                     && (indexEntry == null
                             || indexEntry.groupsWithType(otherType).size() <= 1)) {
-                entry.workMeter().spendExempt(EntryWorkMeter.Kind.TOTALS, stored.byteCount() / 8, 0);
+                entry.workMeter().spendExempt(EntryWorkLimiter.Kind.TOTALS, stored.byteCount() / 8, 0);
                 MetricFamily histogram = Distributions.convertType(stored.family());
                 return add(
                         new GroupFamily(

@@ -12,7 +12,7 @@ import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.Increments;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.entry.EntryContext;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.GroupFamily;
 import java.util.Arrays;
 import java.util.Optional;
@@ -40,7 +40,7 @@ record GaugeWriter(
     GroupFamily write(@Nullable GroupFamily stored, KeyedPoints sent, Temporality temporality)
             throws NotAddableException {
         if (entry.format().mergesOnUndo()) {
-            entry.workMeter().spendExempt(EntryWorkMeter.Kind.SENDERS, LOOKUP_STEPS, 0);
+            entry.workMeter().spendExempt(EntryWorkLimiter.Kind.SENDERS, LOOKUP_STEPS, 0);
             if (new ExportedGauges(entry.history().senders())
                     .isTotalOfDeltas(key, sent.family().name())) {
                 tables.openGaugeWrites(key).put(sent.family().name(), GaugeWrite.SET);

@@ -13,11 +13,11 @@ import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.Totals;
 import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.PingSettings;
 import dev.quorumgate.state.runs.ProcessHistory;
 import dev.quorumgate.state.runs.Run;
-import dev.quorumgate.state.runs.RunFamilies;
 import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.view.DeletedGroup;
@@ -180,7 +180,7 @@ public final class BackupImportExecutor {
     }
 
     private List<GroupFamily> buildRunGauges() {
-        return Stream.of(RunFamilies.values())
+        return Stream.of(PingGauges.values())
                 .flatMap(gauge -> Stream.ofNullable(saved.runGauges().get(gauge.metricName()))
                         .map(value -> toGroupFamily(gauge.createGauge(push.key(), value))))
                 .toList();

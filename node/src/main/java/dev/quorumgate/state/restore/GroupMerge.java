@@ -21,7 +21,7 @@ import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.Totals;
 import dev.quorumgate.state.exports.ExportedGauges;
 import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.runs.RunFamilies;
+import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.runs.RunHistoryMerger;
 import dev.quorumgate.state.runs.RunIntervals;
@@ -202,7 +202,7 @@ final class GroupMerge {
     }
 
     private static Stream<GroupFamily> pushedFamilies(Group group) {
-        return group.families().toList().stream().filter(family -> !RunFamilies.isRunFamily(family.name()));
+        return group.families().toList().stream().filter(family -> !PingGauges.isPingGauge(family.name()));
     }
 
     private void mergeUnaggregatedFamily(Group group, GroupFamily saved) {
@@ -349,7 +349,7 @@ final class GroupMerge {
         for (GroupFamily saved : restorable.runGauges()) {
             GroupFamily current = group.families().get(saved.name());
             boolean isOutdated = current == null
-                    ? saved.name().equals(RunFamilies.DURATION.metricName()) && hasEndedSince
+                    ? saved.name().equals(PingGauges.DURATION.metricName()) && hasEndedSince
                     : current.pushedAtNanos() >= saved.pushedAtNanos();
             if (!isOutdated) {
                 written.put(saved.name(), toRestoredFamily(withGroupingLabels(group, saved)));
@@ -432,7 +432,7 @@ final class GroupMerge {
     private @Nullable Refusal validateAndWrite(
             Group current, Group next, List<String> removed, boolean checksConsistency, StoreLimits limits) {
         long newNames = written.keySet().stream()
-                        .filter(name -> !RunFamilies.isRunFamily(name)
+                        .filter(name -> !PingGauges.isPingGauge(name)
                                 && current.families().get(name) == null)
                         .count()
                 - removed.size();

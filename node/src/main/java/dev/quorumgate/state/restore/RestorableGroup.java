@@ -1,7 +1,7 @@
 package dev.quorumgate.state.restore;
 
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.state.runs.RunFamilies;
+import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
@@ -40,7 +40,7 @@ record RestorableGroup(
         Map<Boolean, List<GroupFamily>> byIsRunGauge = families.stream()
                 .collect(Collectors.partitioningBy(family -> source == Source.DELETED_GROUP
                         && !deleted.group().runs().isEmpty()
-                        && RunFamilies.isRunFamily(family.name())));
+                        && PingGauges.isPingGauge(family.name())));
         return new RestorableGroup(
                 source,
                 deleted.group(),

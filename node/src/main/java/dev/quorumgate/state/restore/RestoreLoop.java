@@ -5,7 +5,7 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.rules.Permission;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import java.util.List;
 import java.util.Optional;
 
@@ -27,7 +27,7 @@ final class RestoreLoop {
         long firstSequence = caller.sequence() + 1;
         Outcome.Restored total = Outcome.Restored.NOTHING;
         int done = 0;
-        for (; done < keys.size() && !entry.workMeter().hasUsedUnits(EntryWorkMeter.SLICE_UNITS); done++) {
+        for (; done < keys.size() && !entry.workMeter().hasUsedUnits(EntryWorkLimiter.SLICE_UNITS); done++) {
             GroupingKey key = keys.get(done);
             Optional<String> denial = caller.permissions().checkForGroup(Permission.DELETE, key);
             if (denial.isPresent()) {

@@ -7,9 +7,9 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.Run;
-import dev.quorumgate.state.runs.RunFamilies;
 import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.runs.RunIntervals;
 import java.util.Comparator;
@@ -152,10 +152,10 @@ public record Group(
      * push time, this ignores pings.
      */
     public long metricsPushNanos() {
-        return familyNames().stream().allMatch(RunFamilies::isRunFamily)
+        return familyNames().stream().allMatch(PingGauges::isPingGauge)
                 ? 0
                 : families.toList().stream()
-                        .filter(family -> !RunFamilies.isRunFamily(family.name()))
+                        .filter(family -> !PingGauges.isPingGauge(family.name()))
                         .mapToLong(GroupFamily::pushedAtNanos)
                         .max()
                         .orElse(0);

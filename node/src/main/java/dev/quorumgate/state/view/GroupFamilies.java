@@ -52,7 +52,7 @@ public abstract sealed class GroupFamilies permits PackedFamilies, FamilyTree {
     public abstract long metricBytes();
 
     /**
-     * Returns an upper bound on the bytes copied to read all families, for the {@link EntryWorkMeter}. The result is
+     * Returns an upper bound on the bytes copied to read all families, for the {@link EntryWorkLimiter}. The result is
      * independent of the representation, which may differ between nodes.
      */
     public final long workToUnpack() {

@@ -13,27 +13,27 @@ import java.util.Map;
  * groups share label values. The cache starts empty for each entry, so all nodes count the same work. Not thread-safe.
  */
 public final class MeteredSelectorMatcher implements SelectorMatcher {
-    /** The number of pattern instructions per input character that cost one {@link EntryWorkMeter} work unit. */
+    /** The number of pattern instructions per input character that cost one {@link EntryWorkLimiter} work unit. */
     private static final long INSTRUCTIONS_PER_UNIT = 8;
 
     private static final long LABEL_BYTES = 8;
     private static final long PATTERN_UNITS = 2;
 
-    private final EntryWorkMeter work;
+    private final EntryWorkLimiter work;
     private final Map<LabelMatcher, Map<String, Boolean>> matchCache = new HashMap<>();
     private int cacheSize;
 
-    public MeteredSelectorMatcher(EntryWorkMeter work) {
+    public MeteredSelectorMatcher(EntryWorkLimiter work) {
         this.work = work;
     }
 
     @Override
     public boolean matches(GroupSelector selector, GroupingKey key) {
-        work.spendExempt(EntryWorkMeter.Kind.RULES, 0, LABEL_BYTES);
+        work.spendExempt(EntryWorkLimiter.Kind.RULES, 0, LABEL_BYTES);
         for (LabelMatcher matcher : selector.matchersByCost()) {
             String value = matcher.findLabelValue(key);
             work.spendExempt(
-                    EntryWorkMeter.Kind.RULES, 0, LABEL_BYTES * key.labels().size() + value.length() / 4);
+                    EntryWorkLimiter.Kind.RULES, 0, LABEL_BYTES * key.labels().size() + value.length() / 4);
             if (!(matcher.operator().hasPattern() ? matchesPattern(matcher, value) : matcher.matches(value))) {
                 return false;
             }
@@ -42,14 +42,14 @@ public final class MeteredSelectorMatcher implements SelectorMatcher {
     }
 
     private boolean matchesPattern(LabelMatcher matcher, String value) {
-        work.spendExempt(EntryWorkMeter.Kind.RULES, 1, 0);
+        work.spendExempt(EntryWorkLimiter.Kind.RULES, 1, 0);
         Map<String, Boolean> results = matchCache.computeIfAbsent(matcher, unused -> new HashMap<>());
         Boolean cached = results.get(value);
         if (cached != null) {
             return cached;
         }
         work.spendExempt(
-                EntryWorkMeter.Kind.RULES,
+                EntryWorkLimiter.Kind.RULES,
                 PATTERN_UNITS + matcher.programSize() * (value.length() + 1L) / INSTRUCTIONS_PER_UNIT,
                 0);
         boolean matches = matcher.matches(value);

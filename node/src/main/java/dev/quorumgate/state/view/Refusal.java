@@ -24,7 +24,7 @@ public record Refusal(Outcome.Cause cause, String reason) {
      * Returns the refusal for an exceeded work limit. Rethrows the exception if the command had a reduced limit, so
      * that the whole command is deferred instead.
      */
-    public static Refusal from(EntryWorkMeter.LimitExceededException exceeded, EntryWorkMeter work) {
+    public static Refusal from(EntryWorkLimiter.LimitExceededException exceeded, EntryWorkLimiter work) {
         if (work.hasReducedLimit()) {
             throw exceeded;
         }
@@ -34,7 +34,7 @@ public record Refusal(Outcome.Cause cause, String reason) {
                         + describeCause(exceeded.kind()));
     }
 
-    private static String describeCause(EntryWorkMeter.Kind kind) {
+    private static String describeCause(EntryWorkLimiter.Kind kind) {
         return switch (kind) {
             case GROUPS ->
                 "the groups that it writes or replaces have too many metric names; send fewer groups at a time";

@@ -57,7 +57,7 @@ public final class SeriesFinder {
      */
     public boolean contains(MetricCursor wanted) {
         if (tree != null) {
-            work += EntryWorkMeter.BYTES_PER_UNIT
+            work += EntryWorkLimiter.BYTES_PER_UNIT
                     * SeriesTree.workToSearch(1, wanted.valueStart() - wanted.labelsStart());
             return tree.contains(wanted);
         }
@@ -80,7 +80,7 @@ public final class SeriesFinder {
         return tree == null && !hasCurrent;
     }
 
-    /** Returns the work done since the previous call, in bytes to charge to the {@link EntryWorkMeter}. */
+    /** Returns the work done since the previous call, in bytes to charge to the {@link EntryWorkLimiter}. */
     public long getAndResetWork() {
         long taken = work;
         work = 0;
@@ -112,7 +112,7 @@ public final class SeriesFinder {
     }
 
     private int compareLabels(MetricCursor stored, MetricCursor wanted) {
-        work += EntryWorkMeter.BYTES_PER_UNIT / 2 + stored.valueStart() - stored.labelsStart();
+        work += EntryWorkLimiter.BYTES_PER_UNIT / 2 + stored.valueStart() - stored.labelsStart();
         return stored.compareLabels(wanted);
     }
 }

@@ -111,7 +111,7 @@ public final class GroupStore implements Closeable {
             throw new IllegalStateException("the store in '" + directory + "' was not loaded");
         }
         resizeMemtable(RocksSettings.memtableBytes(view.seriesCount()));
-        new ViewWriter(database, noWalOptions, batch).write(writtenView, view);
+        new StateViewWriter(database, noWalOptions, batch).write(writtenView, view);
         writtenView = view;
     }
 

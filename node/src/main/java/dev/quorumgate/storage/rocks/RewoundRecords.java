@@ -26,7 +26,7 @@ import dev.quorumgate.proto.store.SeriesRecord;
 import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.entry.RunCounter;
 import dev.quorumgate.state.exports.ProcessTimestamps;
-import dev.quorumgate.state.runs.RunFamilies;
+import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.senders.Sender;
 import dev.quorumgate.state.senders.SenderTombstones;
 import dev.quorumgate.state.view.StateView;
@@ -92,7 +92,7 @@ public final class RewoundRecords implements RecordCursor {
     private byte[] rewindRecord(byte[] key, byte[] oldValue) throws IOException {
         return switch (key[0]) {
             case StoreKeys.META -> rewindMeta(StoreRecords.decodeMeta(oldValue));
-            case StoreKeys.GROUP, StoreKeys.DELETED, StoreKeys.DELETED_SERIES, StoreKeys.GONE -> {
+            case StoreKeys.GROUP, StoreKeys.DELETED, StoreKeys.DELETED_SERIES, StoreKeys.GROUP_TOMBSTONE -> {
                 groupKey = key;
                 yield rewindGroup(GroupRecord.parseFrom(oldValue).toBuilder());
             }
@@ -108,7 +108,7 @@ public final class RewoundRecords implements RecordCursor {
                         sender, nanos -> rewind.rewindRelativeTo(nanos, sender.seenNanos())));
             }
             case StoreKeys.MARKS -> SenderTombstones.mapTimestamps(oldValue, rewind::rewindSeconds);
-            case StoreKeys.LEDGER -> rewindRunCounters(LedgerRecord.parseFrom(oldValue).toBuilder());
+            case StoreKeys.RUN_COUNTERS -> rewindRunCounters(LedgerRecord.parseFrom(oldValue).toBuilder());
             case StoreKeys.NAME, StoreKeys.PROPOSER, StoreKeys.BACKLOG -> oldValue;
             default -> throw new IllegalStateException("a record has the unknown kind " + key[0]);
         };
@@ -203,7 +203,7 @@ public final class RewoundRecords implements RecordCursor {
         Metric.Builder after = TotalTimestamps.mapTimestamps(before, rewind::rewindNanos);
         long nanos =
                 Math.min(rewind.clusterTimeNanos(), (long) (before.getGauge().getValue() * 1e9));
-        if (RunFamilies.isRunFamily(name) && name.endsWith("_time_seconds") && rewind.rewindNanos(nanos) != nanos) {
+        if (PingGauges.isPingGauge(name) && name.endsWith("_time_seconds") && rewind.rewindNanos(nanos) != nanos) {
             after.getGaugeBuilder().setValue(TimeFamilies.toSeconds(rewind.rewindNanos(nanos)));
         }
         return after.build().equals(before) ? oldValue : after.build().toByteArray();

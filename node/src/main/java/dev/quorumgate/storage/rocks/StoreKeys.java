@@ -31,8 +31,8 @@ final class StoreKeys {
     static final byte EXPORTER = 13; // OTLP senders
     static final byte FORGOTTEN = 14; // sender eviction watermarks
     static final byte MARKS = 15; // sender tombstones
-    static final byte LEDGER = 16; // run counters
-    static final byte GONE = 17; // group tombstones
+    static final byte RUN_COUNTERS = 16; // run counters
+    static final byte GROUP_TOMBSTONE = 17; // group tombstones
 
     /** Separates the family name from the labels in a series key. This byte never occurs in UTF-8. */
     private static final byte LABELS = (byte) 0xFF;
@@ -98,11 +98,11 @@ final class StoreKeys {
     }
 
     static byte[] runCountersKey(String job) {
-        return buildNameKey(LEDGER, job);
+        return buildNameKey(RUN_COUNTERS, job);
     }
 
     static byte[] groupTombstoneKey(GroupingKey group) {
-        return buildGroupKey(GONE, group);
+        return buildGroupKey(GROUP_TOMBSTONE, group);
     }
 
     private static byte[] buildNameKey(byte kind, String name) {

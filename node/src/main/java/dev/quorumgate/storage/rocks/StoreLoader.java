@@ -153,11 +153,11 @@ public final class StoreLoader {
             } else {
                 if (key[0] == StoreKeys.RULES) {
                     rules = RulesRecord.parseFrom(records.value()).getDocument().getText();
-                } else if (key[0] == StoreKeys.GONE) {
+                } else if (key[0] == StoreKeys.GROUP_TOMBSTONE) {
                     Optional.of(readGroupTombstone())
                             .filter(Group::isStillExpected)
                             .ifPresent(tombstones::add);
-                } else if (key[0] == StoreKeys.LEDGER) {
+                } else if (key[0] == StoreKeys.RUN_COUNTERS) {
                     RunRecords.decodeRunCounters(records.value())
                             .jobWideSettings()
                             .ifPresent(jobSettings -> settings.put(StoreKeys.parseName(key), jobSettings));
@@ -257,8 +257,9 @@ public final class StoreLoader {
                 case StoreKeys.EXPORTER -> builder.addSender(SenderRecords.decodeSender(id, records.value()));
                 case StoreKeys.FORGOTTEN -> SenderRecords.restoreEvictionWatermark(id, records.value(), builder);
                 case StoreKeys.MARKS -> builder.addSenderTombstones(Integer.parseInt(id), records.value());
-                case StoreKeys.LEDGER -> builder.addRunCounters(id, RunRecords.decodeRunCounters(records.value()));
-                case StoreKeys.GONE -> builder.addGroupTombstone(readGroupTombstone());
+                case StoreKeys.RUN_COUNTERS ->
+                    builder.addRunCounters(id, RunRecords.decodeRunCounters(records.value()));
+                case StoreKeys.GROUP_TOMBSTONE -> builder.addGroupTombstone(readGroupTombstone());
                 case StoreKeys.BACKLOG -> builder.setBacklog(BacklogRecords.decodeBacklog(records.value()));
                 case StoreKeys.IMPORTED ->
                     builder.addImportedKey(Long.parseLong(id), StoreRecords.decodeImportedKey(records.value()));

@@ -76,7 +76,7 @@ final class FormatConstants {
             "Command.Scope",
             "Command.SeriesAction",
             "Command.Signal",
-            "EntryWorkMeter.Kind",
+            "EntryWorkLimiter.Kind",
             "Hint.BackupEffect",
             "Hint.OwnTotals",
             "Increment.Origin");

@@ -36,7 +36,7 @@ class QueueTicketTest {
         private final PushQueue queue;
         private final BodyMemoryBudget memory = new BodyMemoryBudget(1L << 30, RequestBodies.MinDataRate.DEFAULT);
         private final List<Runnable> steps = new ArrayList<>();
-        private final List<QueueTicket> completed = new ArrayList<>();
+        private final List<QueuedRequest> completed = new ArrayList<>();
 
         Simulation(int seed) {
             this.seed = seed;
@@ -45,7 +45,7 @@ class QueueTicketTest {
         }
 
         void run() {
-            List<QueueTicket> tickets = Stream.generate(() -> queue.newTicket(memory.newReservation(), steps::add))
+            List<QueuedRequest> tickets = Stream.generate(() -> queue.newTicket(memory.newReservation(), steps::add))
                     .limit(REQUESTS)
                     .toList();
             tickets.forEach(ticket -> schedule(ticket, () -> enqueue(ticket)));
@@ -60,25 +60,25 @@ class QueueTicketTest {
             assertThat(memory.usedBytes()).as("seed %d", seed).isZero();
         }
 
-        private void assertCountersMatch(List<QueueTicket> tickets) {
+        private void assertCountersMatch(List<QueuedRequest> tickets) {
             long waiting = tickets.stream()
                     .filter(ticket -> ticket.state().isWaiting())
                     .count();
             long usedBytes = tickets.stream()
-                    .filter(ticket -> ticket.state() == QueueTicket.State.RUNNING)
-                    .mapToLong(QueueTicket::estimatedBytes)
+                    .filter(ticket -> ticket.state() == QueuedRequest.State.RUNNING)
+                    .mapToLong(QueuedRequest::estimatedBytes)
                     .sum();
             assertThat(queue.waitingCount()).as("seed %d", seed).isEqualTo(waiting);
             assertThat(queue.usedBytes()).as("seed %d", seed).isEqualTo(usedBytes);
         }
 
-        private void enqueue(QueueTicket ticket) {
+        private void enqueue(QueuedRequest ticket) {
             CompletableFuture<Boolean> isAdmitted = new CompletableFuture<>();
             ticket.enqueue(isAdmitted, () -> reserveBodyMemory(ticket), () -> handle(ticket));
             schedule(ticket, () -> isAdmitted.complete(!oneIn(8)));
         }
 
-        private CompletableFuture<Boolean> reserveBodyMemory(QueueTicket ticket) {
+        private CompletableFuture<Boolean> reserveBodyMemory(QueuedRequest ticket) {
             CompletableFuture<Integer> announced = new CompletableFuture<>();
             if (oneIn(2)) {
                 ticket.markEvictableUntil(announced);
@@ -91,7 +91,7 @@ class QueueTicketTest {
             });
         }
 
-        private void handle(QueueTicket ticket) {
+        private void handle(QueuedRequest ticket) {
             try {
                 ticket.throwIfRejected();
             } catch (RequestException full) {
@@ -106,7 +106,7 @@ class QueueTicketTest {
                     () -> Futures.whenDone(ticket.resume(randomBodySize()), (permit, failure) -> complete(ticket)));
         }
 
-        private void complete(QueueTicket ticket) {
+        private void complete(QueuedRequest ticket) {
             completed.add(ticket);
             steps.add(ticket::close);
         }
@@ -115,7 +115,7 @@ class QueueTicketTest {
          * Schedules a step, and sometimes also a racing close of the ticket, because a client may disconnect at any
          * time.
          */
-        private void schedule(QueueTicket ticket, Runnable step) {
+        private void schedule(QueuedRequest ticket, Runnable step) {
             steps.add(step);
             if (oneIn(10)) {
                 steps.add(ticket::close);

@@ -24,7 +24,7 @@ import dev.quorumgate.state.select.LabelMatcher;
 import dev.quorumgate.state.select.Selection;
 import dev.quorumgate.state.select.Selectors;
 import dev.quorumgate.state.view.ActiveRules;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.FamilyIndexEntry;
 import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
@@ -138,7 +138,7 @@ class BoundedWorkTest {
         replica.applyAll(groupPushes(36_000, i -> key("a", "instance", "i" + i), gauge("f", 1)));
         replica.getAndResetWork();
         replica.applyAll(List.of(put(key("a"), gauge("f", 36_000, "instance"))));
-        assertThat(replica.getAndResetWork()).isGreaterThan(EntryWorkMeter.COMMAND_UNITS);
+        assertThat(replica.getAndResetWork()).isGreaterThan(EntryWorkLimiter.COMMAND_UNITS);
         replica.run(new Command.Delete(key("a")));
 
         assertThat(replica.run(Command.Restore.of(List.of(key("a")), PushPolicy.CHECKED)))
@@ -275,7 +275,7 @@ class BoundedWorkTest {
         Outcome repeated = replica.run(additions.get(19_999));
         Outcome restored = replica.run(Command.Restore.of(List.of(key("j9999")), PushPolicy.CHECKED));
 
-        assertThat(replica.getAndResetWork()).isLessThan(EntryWorkMeter.SLICE_UNITS);
+        assertThat(replica.getAndResetWork()).isLessThan(EntryWorkLimiter.SLICE_UNITS);
         assertThat(repeated).as("an old key no longer counts").isEqualTo(Outcome.ACCEPTED);
         assertThat(restored.toString()).contains("it is not in the trash");
         for (int i = 0; i < 100; i++) {

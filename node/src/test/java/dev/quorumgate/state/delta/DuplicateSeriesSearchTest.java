@@ -34,7 +34,7 @@ class DuplicateSeriesSearchTest {
      */
     @Tag("long")
     @Test
-    void comparisonLimitStillAppliesToLogFormat6() {
+    void logFormat6StillLimitsDuplicateSeriesSearch() {
         StateView view = ALL_LABEL_SETS;
         List<Command.Push> pushes = IntStream.range(0, 400)
                 .mapToObj(i -> (Command.Push) push("large" + i, 20))

@@ -14,7 +14,7 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.upDownCounter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.gateway.jobs.model.Job;
-import dev.quorumgate.gateway.rules.GaugeSumRecounter;
+import dev.quorumgate.gateway.rules.GaugeSumRefresher;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.apply.TestRules;
@@ -169,7 +169,7 @@ class LastValueMetricsTest {
 
     private double recomputeSumAfter(long seconds) {
         Instant now = Instant.ofEpochSecond(0, etl.advanceClock(seconds) - 1);
-        new GaugeSumRecounter(etl.node::latestView, etl.node.replica::append, () -> true).run(now);
+        new GaugeSumRefresher(etl.node::latestView, etl.node.replica::append, () -> true).run(now);
         return etl.metricValue("inflight");
     }
 

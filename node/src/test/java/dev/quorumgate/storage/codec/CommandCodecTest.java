@@ -254,7 +254,7 @@ class CommandCodecTest {
 
     /** Checks that an older node, such as a non-voter, cannot mistake a deferred or unfinished outcome for success. */
     @Test
-    void olderVersionReadsDeferredAndUnfinishedOutcomesAsUnknown() throws IOException {
+    void olderVersionDecodesNewerOutcomeTypesAsUnknown() throws IOException {
         List<Outcome> outcomes = List.of(
                 new Outcome.Deferred(),
                 new Outcome.Unfinished(4, 0, Outcome.ACCEPTED),

@@ -10,7 +10,7 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.state.command.GroupBackupState;
 import dev.quorumgate.state.runs.JobRunCounters;
-import dev.quorumgate.state.runs.RunFamilies;
+import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.storage.codec.GroupBackupStateCodec;
@@ -65,7 +65,7 @@ final class GroupSplitter {
 
     private static List<GroupFamily> selectPushedFamilies(Group group) {
         return group.families().toList().stream()
-                .filter(family -> !RunFamilies.isRunFamily(family.name()))
+                .filter(family -> !PingGauges.isPingGauge(family.name()))
                 .toList();
     }
 
@@ -142,7 +142,7 @@ final class GroupSplitter {
                 family.name(),
                 Objects.requireNonNull(group.families().get(family.name())).pushedAtNanos()));
         Map<String, Double> gauges = new TreeMap<>();
-        for (RunFamilies gauge : RunFamilies.values()) {
+        for (PingGauges gauge : PingGauges.values()) {
             GroupFamily family = group.families().get(gauge.metricName());
             if (family != null) {
                 times.put(family.name(), family.pushedAtNanos());

@@ -11,10 +11,9 @@ import java.util.Locale;
  * @param width the chart width in SVG units
  * @param firstLabel the axis label of the first bar, or an empty string if the chart is too narrow
  * @param lastLabel the axis label of the last bar, or an empty string if the chart is too narrow
- * @param describeBuckets the description for screen readers
+ * @param description the description for screen readers
  */
-public record BarChart(
-        int width, int height, List<Bar> bars, String firstLabel, String lastLabel, String describeBuckets) {
+public record BarChart(int width, int height, List<Bar> bars, String firstLabel, String lastLabel, String description) {
     private static final int HEIGHT = 56;
     private static final int LABEL_HEIGHT = 14;
     private static final int LABELED_WIDTH_MIN = 160;

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * <p>Calls for one request must be sequential, but may come from any thread; only {@link #close} may be called
  * concurrently. The queue's lock guards the state.
  */
-public final class QueueTicket {
+public final class QueuedRequest {
     /**
      * The largest declared body length that is charged in advance. A larger body is charged after it arrives, so that a
      * client cannot delay others merely by declaring a length.
@@ -77,7 +77,7 @@ public final class QueueTicket {
     private long queuedAtNanos;
     private Duration queueTime = Duration.ZERO;
 
-    QueueTicket(PushQueue queue, BodyMemoryBudget.Reservation bodyReservation, Executor executor) {
+    QueuedRequest(PushQueue queue, BodyMemoryBudget.Reservation bodyReservation, Executor executor) {
         this.queue = queue;
         this.bodyReservation = bodyReservation;
         this.executor = executor;
@@ -280,7 +280,7 @@ public final class QueueTicket {
     }
 
     /** Records the time spent in the queue, and returns the action to run now that the request has a permit. */
-    Runnable endWait() {
+    Runnable admit() {
         queueTime = queueTime.plusNanos(System.nanoTime() - queuedAtNanos);
         return onPermit;
     }

@@ -20,7 +20,7 @@ import org.rocksdb.WriteOptions;
  * Writes the records that differ between two state views to RocksDB. The writer compares the views' trees, so a record
  * that changed many times in between is written only once. Single-use.
  */
-final class ViewWriter {
+final class StateViewWriter {
     private static final int BATCH_BYTES = 1 << 20;
 
     private final RocksDB database;
@@ -32,7 +32,7 @@ final class ViewWriter {
      *
      * @param batch a reusable batch, which this writer clears and the caller closes
      */
-    ViewWriter(RocksDB database, WriteOptions options, WriteBatch batch) {
+    StateViewWriter(RocksDB database, WriteOptions options, WriteBatch batch) {
         this.database = database;
         this.options = options;
         this.batch = batch;

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Aggregates an OTLP export as in log format 7, which does not track processes and treats each export as a run.
  * Single-use.
  */
-final class Format7Export implements ExportAggregator {
+final class LogFormat7ExportAggregator implements ExportAggregator {
     private final EntryContext entry;
     private final Totals totals;
     private final SendersDelta senders;
@@ -37,7 +37,7 @@ final class Format7Export implements ExportAggregator {
     private final Aggregation aggregation;
 
     /** Creates an aggregator for the totals in the group {@code key}. */
-    Format7Export(
+    LogFormat7ExportAggregator(
             EntryContext entry, Command.Export export, SendersDelta senders, GroupingKey key, Aggregation aggregation) {
         this.entry = entry;
         this.totals = entry.totals();

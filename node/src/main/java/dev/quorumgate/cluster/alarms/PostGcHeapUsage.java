@@ -11,8 +11,8 @@ import javax.management.NotificationEmitter;
 import javax.management.openmbean.CompositeData;
 
 /** Tracks the heap usage after the latest garbage collection, which may still include garbage. Thread-safe. */
-final class HeapGauge {
-    private static final HeapGauge INSTANCE = createAndSubscribe();
+final class PostGcHeapUsage {
+    private static final PostGcHeapUsage INSTANCE = createAndSubscribe();
 
     private final List<String> heapPoolNames = ManagementFactory.getMemoryPoolMXBeans().stream()
             .filter(pool -> pool.getType() == MemoryType.HEAP)
@@ -21,10 +21,10 @@ final class HeapGauge {
 
     private volatile long usedBytes;
 
-    private HeapGauge() {}
+    private PostGcHeapUsage() {}
 
-    private static HeapGauge createAndSubscribe() {
-        HeapGauge gauge = new HeapGauge();
+    private static PostGcHeapUsage createAndSubscribe() {
+        PostGcHeapUsage gauge = new PostGcHeapUsage();
         for (GarbageCollectorMXBean collector : ManagementFactory.getGarbageCollectorMXBeans()) {
             if (collector instanceof NotificationEmitter emitter) {
                 emitter.addNotificationListener(
@@ -34,7 +34,7 @@ final class HeapGauge {
         return gauge;
     }
 
-    static HeapGauge instance() {
+    static PostGcHeapUsage instance() {
         return INSTANCE;
     }
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Objects;
 
 /** The eviction policy for {@link GroupTombstones} in log format 8. Used only to replay entries of that format. */
-final class Format8GroupTombstones {
+final class LogFormat8GroupTombstones {
     /**
      * The maximum number of tombstones per job. Groups with and without problems in their runs are counted separately.
      */
@@ -16,7 +16,7 @@ final class Format8GroupTombstones {
     private static final long BYTES_MAX = 2 << 20;
     private static final long LATER_RUN_NANOS = Duration.ofHours(1).toNanos();
 
-    private Format8GroupTombstones() {}
+    private LogFormat8GroupTombstones() {}
 
     /** Adds a tombstone for the group, and evicts tombstones that exceed the count or size limit. */
     static GroupTombstones addAndEvict(GroupTombstones tombstones, Group group) {
@@ -36,8 +36,8 @@ final class Format8GroupTombstones {
                     && jobTombstones.stream()
                             .allMatch(each -> each.runs().isFailedOrUnfinished()
                                     || each.pushSequence() < sameStatus.get(0).pushSequence()
-                                    || !Format8HostName.of(each.key())
-                                            .hasSameWorkload(Format8HostName.of(
+                                    || !LogFormat8HostIdentity.of(each.key())
+                                            .hasSameWorkload(LogFormat8HostIdentity.of(
                                                     sameStatus.get(0).key())));
             next = evict(next, sameStatus.get(isStillFailing ? TOMBSTONES_PER_STATUS_MAX - 1 : 0));
         }
@@ -66,8 +66,8 @@ final class Format8GroupTombstones {
     }
 
     private static boolean supersedes(Group succeeded, Group failed) {
-        Format8HostName later = Format8HostName.of(succeeded.key());
-        Format8HostName earlier = Format8HostName.of(failed.key());
+        LogFormat8HostIdentity later = LogFormat8HostIdentity.of(succeeded.key());
+        LogFormat8HostIdentity earlier = LogFormat8HostIdentity.of(failed.key());
         return earlier.isGenerated()
                 && later.hasSameWorkload(earlier)
                 && (!earlier.cronJob().isEmpty()

@@ -25,13 +25,13 @@ import org.slf4j.LoggerFactory;
  * A periodic leader task that recomputes summed OTLP gauges that include an outdated contribution from an inactive
  * process. Not thread-safe.
  */
-public record GaugeSumRecounter(
+public record GaugeSumRefresher(
         Supplier<StateView> latestView,
         Function<Command, CompletableFuture<Outcome>> append,
         BooleanSupplier isLeader) {
     public static final long INTERVAL_MILLIS = 10_000;
 
-    private static final Logger logger = LoggerFactory.getLogger(GaugeSumRecounter.class);
+    private static final Logger logger = LoggerFactory.getLogger(GaugeSumRefresher.class);
 
     /**
      * Recomputes the outdated gauge sums, and blocks until the commands complete. Must be called every

@@ -14,7 +14,7 @@ import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.Totals;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.DeletedGroup;
-import dev.quorumgate.state.view.EntryWorkMeter;
+import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Restores deleted series from the trash as in log formats 7 and 8, which add them to any existing total. Single-use.
  */
-public final class Format8SeriesRestore {
+public final class LogFormat8SeriesRestorer {
     // The chunk size limits for restoring series into a family that the group already has.
     private static final int SERIES_MAX = 256;
     private static final int BYTES_MAX = 64 << 10;
@@ -49,7 +49,7 @@ public final class Format8SeriesRestore {
     private long restoredCount;
     private long skippedCount;
 
-    public Format8SeriesRestore(EntryContext entry, Caller caller, Command.RestoreSeries command) {
+    public LogFormat8SeriesRestorer(EntryContext entry, Caller caller, Command.RestoreSeries command) {
         this.entry = entry;
         this.caller = caller;
         this.delta = entry.groups();
@@ -68,7 +68,7 @@ public final class Format8SeriesRestore {
         }
         GroupFamilies remaining = deleted.group().families();
         Deque<String> names = new ArrayDeque<>(remaining.names());
-        while (!names.isEmpty() && !entry.workMeter().hasUsedUnits(EntryWorkMeter.SLICE_UNITS)) {
+        while (!names.isEmpty() && !entry.workMeter().hasUsedUnits(EntryWorkLimiter.SLICE_UNITS)) {
             GroupFamily family = Objects.requireNonNull(remaining.get(names.element()));
             GroupFamily current = findCurrentFamily(family);
             SeriesTree series = totals.toSeriesTree(family);

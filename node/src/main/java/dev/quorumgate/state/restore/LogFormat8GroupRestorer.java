@@ -19,13 +19,13 @@ import org.jspecify.annotations.Nullable;
  * Restores groups from the trash as in log formats up to 8, which skip a group that was pushed again after its
  * deletion. Single-use.
  */
-public final class Format8Restore {
+public final class LogFormat8GroupRestorer {
     private final EntryContext entry;
     private final Caller caller;
     private final GroupsDelta delta;
     private final Command.Restore command;
 
-    public Format8Restore(EntryContext entry, Caller caller, Command.Restore command) {
+    public LogFormat8GroupRestorer(EntryContext entry, Caller caller, Command.Restore command) {
         this.entry = entry;
         this.caller = caller;
         this.delta = entry.groups();

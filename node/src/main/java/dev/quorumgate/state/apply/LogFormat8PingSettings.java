@@ -15,7 +15,7 @@ import java.util.Optional;
  * Stores ping settings as format 8 log entries do: per job instead of per group. The two error messages are included in
  * the state hash, so they must not change.
  */
-record Format8Settings(EntryContext entry, Caller caller, Command.Ping ping, GroupingKey key) {
+record LogFormat8PingSettings(EntryContext entry, Caller caller, Command.Ping ping, GroupingKey key) {
     private static final int GROUPS_CHECKED_MAX = 1000;
 
     /**

@@ -12,7 +12,7 @@ import java.util.Optional;
  * The gauges that pings set in their group. Pushes cannot use these names, and a PUT does not remove the gauges. The
  * definitions are part of the log format.
  */
-public enum RunFamilies {
+public enum PingGauges {
     // Sorted by name.
     DURATION("duration_seconds", "Duration of the last run that has ended, if it has reported its start."),
     END("end_time_seconds", "Unix time when the last run ended."),
@@ -25,12 +25,12 @@ public enum RunFamilies {
     private final String suffix;
     private final String help;
 
-    RunFamilies(String suffix, String help) {
+    PingGauges(String suffix, String help) {
         this.suffix = suffix;
         this.help = help;
     }
 
-    public static boolean isRunFamily(String name) {
+    public static boolean isPingGauge(String name) {
         return name.startsWith(ReservedFamilies.RUN_PREFIX);
     }
 

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * @param cronJob the name and index of the Kubernetes CronJob, or empty if the host is not a CronJob pod
  * @param scheduledTime the CronJob pod's scheduled time, which its retries share
  */
-record Format8HostName(GroupingKey workloadKey, boolean isGenerated, String cronJob, String scheduledTime) {
+record LogFormat8HostIdentity(GroupingKey workloadKey, boolean isGenerated, String cronJob, String scheduledTime) {
     private static final Set<String> LABELS = Set.of(
             "instance",
             "host",
@@ -38,11 +38,11 @@ record Format8HostName(GroupingKey workloadKey, boolean isGenerated, String cron
     private static final Pattern CRON_POD = Pattern.compile("(.+)-([2-9]\\d{7})(-\\d+|)-[a-z0-9]{5}");
     private static final int LENGTH_MAX = 253;
 
-    boolean hasSameWorkload(Format8HostName other) {
+    boolean hasSameWorkload(LogFormat8HostIdentity other) {
         return workloadKey.equals(other.workloadKey) && cronJob.equals(other.cronJob);
     }
 
-    static Format8HostName of(GroupingKey key) {
+    static LogFormat8HostIdentity of(GroupingKey key) {
         List<Label> workloadLabels = new ArrayList<>();
         boolean isGenerated = false;
         String cronJob = "";
@@ -65,6 +65,6 @@ record Format8HostName(GroupingKey workloadKey, boolean isGenerated, String cron
         boolean hasPod = !cronJob.isEmpty();
         workloadLabels.removeIf(
                 label -> hasPod && (label.name().equals("node") || label.name().equals("node_name")));
-        return new Format8HostName(GroupingKey.of(workloadLabels), isGenerated, cronJob, scheduledTime);
+        return new LogFormat8HostIdentity(GroupingKey.of(workloadLabels), isGenerated, cronJob, scheduledTime);
     }
 }

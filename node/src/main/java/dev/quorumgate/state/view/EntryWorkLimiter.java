@@ -17,7 +17,7 @@ import java.util.List;
  * {@link WorkAllowance}, and is rejected if it needs more. Later commands get a reduced limit, and are deferred to a
  * later entry if they exceed it. Small pushes can therefore overtake a queue of expensive ones.
  */
-public final class EntryWorkMeter {
+public final class EntryWorkLimiter {
     /**
      * The work units after which an entry admits only cheap commands, and after which a command for many groups pauses.
      */
@@ -80,7 +80,7 @@ public final class EntryWorkMeter {
         }
     }
 
-    public EntryWorkMeter(boolean isBounded, WorkAllowance allowance) {
+    public EntryWorkLimiter(boolean isBounded, WorkAllowance allowance) {
         this.isBounded = isBounded;
         this.allowance = allowance;
     }
