@@ -4,8 +4,9 @@ package dev.quorumgate.common.text;
 public final class ShellQuoting {
     private ShellQuoting() {}
 
-    /** Returns the argument in single quotes, or unchanged if it has no shell metacharacters. */
+    /** Returns the argument in single quotes, or unchanged if it has only plain characters and addresses. */
     public static String quote(String argument) {
-        return argument.matches("[\\w@%+=:,./-]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
+        String withoutIpv6 = argument.replaceAll("\\[[\\w.%:]+]:", ":");
+        return withoutIpv6.matches("[\\w@%+=:,./-]+") ? argument : "'" + argument.replace("'", "'\\''") + "'";
     }
 }

@@ -6,6 +6,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.ScheduleSpec;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -108,12 +109,17 @@ public record JobAlert(
                         : Hash64.mix(
                                 id,
                                 Hash64.of(labels + " "
-                                        + check.policy().scheduleKey().spec())),
+                                        + check.policy().scheduleKey().spec().map(JobAlert::formatForId))),
                 labels,
                 problem.cause,
                 reason,
                 problem.since,
                 isFromLearnedInterval(problem) ? ALERTS_PER_JOB_MAX + rank : rank);
+    }
+
+    /** The text must never change: a node of another version would give the same alert a different ID. */
+    private static String formatForId(ScheduleSpec spec) {
+        return "Timing[interval=" + spec.interval() + ", cron=" + spec.cron() + ", zone=" + spec.zone() + "]";
     }
 
     private static boolean isFromLearnedInterval(Problem problem) {

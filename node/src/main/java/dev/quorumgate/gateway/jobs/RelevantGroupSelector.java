@@ -47,8 +47,8 @@ final class RelevantGroupSelector {
     private final Map<BucketKey, Bucket> buckets = new HashMap<>();
 
     /**
-     * The bucket last used for each wildcard check key, by the key's hash. Hashing each group's whole policy is much
-     * slower.
+     * Caches lookups in {@link #buckets} by a hash of the group's labels without their per-run values. Hashing a whole
+     * {@link GroupPolicy} for each group is much slower.
      */
     private final Map<Long, Bucket> bucketsByCheckKey = new HashMap<>();
 

@@ -118,8 +118,8 @@ public sealed interface Outcome {
     record RulesOutdated() implements Outcome {}
 
     /**
-     * A multi-entry series command was rejected after it had partly taken effect. Only {@code MultiEntryCommandRunner}
-     * returns this outcome, so it has no serialized form.
+     * A deletion or restore of series that spans several log entries was rejected after some entries had taken effect.
+     * Only {@code MultiEntryCommandRunner} returns this outcome, so it has no serialized form.
      */
     record PartiallyApplied(SeriesChanged partialOutcome, Rejected refusal) implements Outcome {}
 

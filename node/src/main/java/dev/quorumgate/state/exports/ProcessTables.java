@@ -20,9 +20,9 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Typed access to the state that the cluster tracks for OTLP processes. Each logical table is one row of
- * {@link Senders}, so a single size limit bounds them all. This class derives the row IDs, which are part of the log
- * format. The next {@link SendersDelta#commitOrDiscard} commits or discards each change.
+ * Typed access to the state that the cluster tracks for OTLP processes. Each kind of state is a key-value map, which
+ * {@link Senders} stores under a row ID, so that a single size limit bounds all of them. This class derives the row
+ * IDs, which are part of the log format. The next {@link SendersDelta#commitOrDiscard} commits or discards each change.
  */
 final class ProcessTables {
     /** The key in a row that has a single value. */

@@ -9,8 +9,8 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * A mutable list of series, sorted by labels as in a family. Each label set is encoded as a canonical metric without a
- * value. Not thread-safe.
+ * A mutable list of series, sorted by labels as in a family. Each label set is a serialized protobuf {@code Metric}
+ * with only its sorted labels. Not thread-safe.
  */
 final class SeriesList {
     static final Comparator<byte[]> ORDER =

@@ -69,8 +69,8 @@ public final class SeriesTree {
     }
 
     /**
-     * Returns the values by label set, which is encoded as a canonical metric without a value. The caller must not
-     * modify the arrays.
+     * Returns the values by label set. A key is a serialized protobuf {@code Metric} with only its sorted labels. The
+     * caller must not modify the arrays.
      */
     public SortedTree<byte[], SeriesValue> byLabels() {
         return byLabels;

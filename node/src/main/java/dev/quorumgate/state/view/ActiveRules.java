@@ -116,7 +116,7 @@ public record ActiveRules(
     }
 
     /**
-     * Returns the time until {@link #isDue(Group)} becomes true without another push, or empty if the group never
+     * Returns the time until {@link #isExpiryDue(Group)} becomes true without another push, or empty if the group never
      * expires.
      */
     public Optional<Duration> timeUntilExpiry(Group group) {

@@ -88,7 +88,7 @@ class ClusterViewTest {
                 new Class<?>[] {ClusterAdmin.class},
                 (proxy, method, arguments) -> switch (method.getName()) {
                     case "configuration" -> OLDER;
-                    case "reportOf" -> requestReport((Member) arguments[0], responses);
+                    case "fetchReport" -> requestReport((Member) arguments[0], responses);
                     default -> throw new UnsupportedOperationException(method.getName());
                 });
         return ClusterView.collect(admin, 0, Duration.ofSeconds(1)).join();

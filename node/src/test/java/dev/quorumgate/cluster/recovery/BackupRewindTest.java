@@ -67,7 +67,7 @@ class BackupRewindTest {
                 replayAt(log, ChronoUnit.NANOS.between(Instant.EPOCH, now.plus(Duration.ofDays(30)))), now);
 
         assertThat(Instant.EPOCH.plusNanos(rewound.position().timeNanos())).isBetween(now.minusSeconds(1), now);
-        assertSameState(rewound, replayAt(log, rewound.position().timeNanos()), "Open\\[id=-?\\d+");
+        assertSameState(rewound, replayAt(log, rewound.position().timeNanos()), "PendingRun\\[id=-?\\d+");
     }
 
     @Test
