@@ -26,9 +26,9 @@ public final class ByteCount {
     }
 
     /** Formats a size with one decimal place, such as {@code 12.3 MiB}, for values that readers compare. */
-    public static String formatPrecisely(double bytes) {
+    public static String formatPrecisely(Number bytes) {
         int unit = 0;
-        double size = bytes;
+        double size = bytes.doubleValue();
         for (; size >= UNIT_FACTOR - 0.05 && unit < UNITS.length - 1; unit++) {
             size /= UNIT_FACTOR;
         }

@@ -6,6 +6,7 @@ import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The error for a metric that another group exposes with a different type. It starts with the Pushgateway's wording,
@@ -18,7 +19,7 @@ public final class TypeConflictMessage {
 
     private TypeConflictMessage() {}
 
-    public static String format(MetricFamily pushed, GroupingKey otherGroup, MetricType otherType) {
+    public static String format(MetricFamily pushed, @Nullable GroupingKey otherGroup, MetricType otherType) {
         MetricCursor first = pushed.cursor();
         first.nextMetric();
         return "collected metric \"" + pushed.name() + "\" " + Label.format(first.labels()) + " is not a "
