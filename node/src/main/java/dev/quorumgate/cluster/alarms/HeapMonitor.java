@@ -74,7 +74,10 @@ public final class HeapMonitor implements Closeable {
         NORMAL,
         /** One full GC has run, but reads or already deleted groups may still fill the heap. */
         COLLECTED_ONCE,
-        /** Reads have released their memory, so only shrinking the replicated tables can still avert the alarm. */
+        /**
+         * A second full GC has run after reads released their memory. Only shrinking the trash, the OTLP sender state
+         * and the idempotency keys can still avert the alarm.
+         */
         COLLECTED_TWICE,
         /**
          * The monitor is waiting for the leader to shrink the replicated tables. Only another GC shows how much was

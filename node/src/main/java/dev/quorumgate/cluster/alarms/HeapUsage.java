@@ -69,7 +69,8 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
     }
 
     /**
-     * Adds an upper bound on the reported budgets of the replicated tables, which other members and flags may lower.
+     * Caps the budgets that metrics show for the trash, OTLP sender state and idempotency keys, because a flag or a
+     * member with a smaller heap can lower them.
      */
     public synchronized void limitTableQuota(Supplier<TableQuota> limit) {
         Supplier<TableQuota> previous = quota;

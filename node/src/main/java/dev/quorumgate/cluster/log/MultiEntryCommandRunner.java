@@ -1,12 +1,12 @@
 package dev.quorumgate.cluster.log;
 
+import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Backlog;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 
 /**
@@ -127,8 +127,7 @@ public final class MultiEntryCommandRunner {
      * The failure of a group restore is not wrapped, because a restore can simply be retried.
      */
     private Throwable wrapPartialFailure(Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = Futures.unwrap(failure);
         if (command instanceof Command.Restore) {
             return cause;
         }

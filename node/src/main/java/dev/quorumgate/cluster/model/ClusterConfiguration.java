@@ -77,7 +77,7 @@ public record ClusterConfiguration(long index, List<Member> voters, List<Member>
         return QuorumSafety.quorumSizeOf(voters.size());
     }
 
-    private static long countVotersAmong(List<Member> voters, Set<NodeId> members) {
+    public static long countVotersAmong(List<Member> voters, Set<NodeId> members) {
         return voters.stream().filter(voter -> members.contains(voter.id())).count();
     }
 

@@ -104,8 +104,7 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
                     order.compare(branch.child(childIndex).firstKey(), limit) < 0 ? childIndex : childIndex - 1);
         }
         Leaf<K, V> leaf = (Leaf<K, V>) node;
-        int position = leaf.binarySearch(limit, order);
-        return leaf.key((position < 0 ? -1 - position : position) - 1);
+        return leaf.key(leaf.ceilingIndex(limit, order) - 1);
     }
 
     /** Returns a copy of this tree that maps {@code key} to {@code value}, replacing any previous value. */

@@ -6,8 +6,8 @@ import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.command.SeriesChangeBuilder;
-import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.LabelMatcher;
@@ -79,7 +79,7 @@ public final class SeriesQuery {
                             + " views_total or {release=\"1.0\"}");
         }
         SeriesQuery query = new SeriesQuery(key, selector, parsed, isExact);
-        if (query.metricName().filter(TimeFamilies::isReservedName).isPresent()) {
+        if (query.metricName().filter(PushTimeGauges::isReservedName).isPresent()) {
             throw invalidSelectorError(query.metricName().orElseThrow()
                     + " is kept by the gateway for each group, and is deleted only with the whole group");
         }

@@ -2,7 +2,7 @@ package dev.quorumgate.http.json;
 
 import dev.quorumgate.common.text.CodePointOrder;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.StateView;
@@ -21,7 +21,7 @@ public final class MetricsV1 {
     private static final String LABELS = "labels";
     private static final String LAST_PUSH_SUCCESSFUL = "last_push_successful";
     private static final List<String> FIXED_KEYS =
-            List.of(LABELS, LAST_PUSH_SUCCESSFUL, TimeFamilies.PUSH_TIME.name(), TimeFamilies.FAILURE_TIME.name());
+            List.of(LABELS, LAST_PUSH_SUCCESSFUL, PushTimeGauges.PUSH_TIME.name(), PushTimeGauges.FAILURE_TIME.name());
 
     private final JsonGenerator json;
     private final Timestamps timestamps;
@@ -66,12 +66,12 @@ public final class MetricsV1 {
      * stored write time, so theirs is derived from the group.
      */
     private static long lastWriteTimeNanos(Group group, GroupFamily groupFamily) {
-        if (!TimeFamilies.isReservedName(groupFamily.family().name())) {
+        if (!PushTimeGauges.isReservedName(groupFamily.family().name())) {
             return groupFamily.pushedAtNanos();
         }
         long pushNanos = group.pushTimeNanos();
         long failureNanos = group.failure().timeNanos();
-        boolean isPushTime = groupFamily.family().name().equals(TimeFamilies.PUSH_TIME.name());
+        boolean isPushTime = groupFamily.family().name().equals(PushTimeGauges.PUSH_TIME.name());
         // Both gauges exist from the first push on, even if that push failed.
         if (isPushTime) {
             return pushNanos == 0 ? failureNanos : pushNanos;

@@ -38,11 +38,6 @@ public final class ReadMemoryBudget {
     /** The in-flight responses, each with a latch that opens when the response terminates. */
     private final Map<RetainedView, CountDownLatch> responses = new ConcurrentHashMap<>();
 
-    /** An action that sends a response. */
-    public interface SendAction {
-        void run() throws IOException;
-    }
-
     /**
      * A state view that a reader is keeping on the heap.
      *
@@ -72,7 +67,7 @@ public final class ReadMemoryBudget {
      *
      * @param abort makes the send fail; called if the view's memory is needed
      */
-    public void runRetainingView(StateView view, Runnable abort, SendAction action) throws IOException {
+    public void runRetainingView(StateView view, Runnable abort, PlainResponse.WriteAction action) throws IOException {
         RetainedView response = new RetainedView(view, abort);
         CountDownLatch completion = new CountDownLatch(1);
         responses.put(response, completion);

@@ -25,10 +25,6 @@ public final class ResponseLimiter {
 
     private static final int CHUNK_BYTES = 64 << 10;
 
-    private interface WriteAction {
-        void run() throws IOException;
-    }
-
     private final int concurrencyMax;
     private final Duration lagMax;
     private final String responseKind;
@@ -106,7 +102,7 @@ public final class ResponseLimiter {
             };
         }
 
-        private void writeAndTrackLag(int bytes, WriteAction action) throws IOException {
+        private void writeAndTrackLag(int bytes, PlainResponse.WriteAction action) throws IOException {
             synchronized (ResponseLimiter.this) {
                 isSending = true;
                 sendStartNanos = NanoTime.now();

@@ -56,4 +56,13 @@ public record Label(String name, String value) {
             }
         }
     }
+
+    /** Hashes a metric name and its labels. The result is part of the log format. */
+    public static long hashSeries(String name, List<Label> labels) {
+        long hash = Hash64.of(name);
+        for (Label label : labels) {
+            hash = Hash64.mix(Hash64.mix(hash, Hash64.of(label.name)), Hash64.of(label.value));
+        }
+        return hash;
+    }
 }

@@ -59,7 +59,7 @@ public final class PushedMetric {
      * Returns whether the timestamp has at most three characters, and is therefore probably part of a value with a
      * thousands separator, as in {@code m 412 870}.
      */
-    public boolean hasShortTimestamp() {
+    public boolean isTimestampLikelyPartOfValue() {
         return timestamp.filter(text -> text.length() <= 3).isPresent();
     }
 
@@ -68,7 +68,7 @@ public final class PushedMetric {
      * {@code m 412 870} is rejected instead of being stored as 412.
      */
     PushedMetric withoutTimestamp() {
-        return timestamp.isEmpty() || hasShortTimestamp()
+        return timestamp.isEmpty() || isTimestampLikelyPartOfValue()
                 ? this
                 : new PushedMetric(labels, value, Optional.empty(), matchesFamilyType);
     }

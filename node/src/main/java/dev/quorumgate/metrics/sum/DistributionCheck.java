@@ -25,7 +25,7 @@ final class DistributionCheck {
                 throw new NotAddableException("the bound " + CheckedArithmetic.formatNumber(bucket.getUpperBound())
                         + " is no number, or occurs twice");
             }
-            if (cumulativeCount(bucket) < cumulativeCount(lastBucket)) {
+            if (HistogramSum.cumulativeCount(bucket) < HistogramSum.cumulativeCount(lastBucket)) {
                 throw new NotAddableException("the buckets are not cumulative: " + formatBucket(lastBucket) + ", but "
                         + formatBucket(bucket) + "; each bucket must include the lower ones");
             }
@@ -33,7 +33,9 @@ final class DistributionCheck {
         }
         Histogram complete = fillMissingCount(pushed, lastBucket);
         double count = CheckedArithmetic.selectCount(complete.getSampleCountFloat(), complete.getSampleCount());
-        if (hasInfiniteBound(lastBucket) ? count != cumulativeCount(lastBucket) : count < cumulativeCount(lastBucket)) {
+        if (hasInfiniteBound(lastBucket)
+                ? count != HistogramSum.cumulativeCount(lastBucket)
+                : count < HistogramSum.cumulativeCount(lastBucket)) {
             throw new NotAddableException(
                     "_count is " + CheckedArithmetic.formatNumber(count) + ", but " + formatBucket(lastBucket));
         }
@@ -65,7 +67,7 @@ final class DistributionCheck {
                             .setSampleCount(lastBucket.getCumulativeCount())
                             .build();
         }
-        if (cumulativeCount(lastBucket) > 0 || pushed.getSampleSum() != 0) {
+        if (HistogramSum.cumulativeCount(lastBucket) > 0 || pushed.getSampleSum() != 0) {
             throw new NotAddableException(
                     "it has neither _count nor the bucket le=\"+Inf\", so the number of observations is unknown");
         }
@@ -83,12 +85,8 @@ final class DistributionCheck {
         return bucket.getUpperBound() == Double.POSITIVE_INFINITY;
     }
 
-    private static double cumulativeCount(Bucket bucket) {
-        return CheckedArithmetic.selectCount(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
-    }
-
     private static String formatBucket(Bucket bucket) {
         return "le=\"" + CheckedArithmetic.formatNumber(bucket.getUpperBound()) + "\" is "
-                + CheckedArithmetic.formatNumber(cumulativeCount(bucket));
+                + CheckedArithmetic.formatNumber(HistogramSum.cumulativeCount(bucket));
     }
 }

@@ -51,7 +51,8 @@ public final class Increments {
      * @param canCombine true if untyped {@code _bucket}, {@code _sum} and {@code _count} families may be combined into
      *     one family, whose series have no {@code le} label
      * @param storedTypes looks up the type under which any group stores a metric name
-     * @param work the work meter callback, as in {@link Increment#addTo}
+     * @param work receives the cost of the operation, which counts toward the limit per log entry; see
+     *     {@link Increment#addTo}
      */
     public static Increments of(
             List<MetricFamily> pushed,

@@ -114,7 +114,7 @@ record CommandDispatcher(EntryContext entry, Caller caller) implements Command.V
 
     @Override
     public Outcome visitChangeSeries(Command.ChangeSeries change) {
-        return new SeriesExecutor(entry, caller, change.key()).apply(change);
+        return new SeriesChangeExecutor(entry, caller, change.key()).apply(change);
     }
 
     @Override

@@ -283,11 +283,11 @@ final class DeletionExecutor {
         Group stored = delta.group(key);
         RunRetention.RetiredGroup retired = runRetention.prepareRetirement(key, stored);
         if (retired != null && retired.group().pushSequence() <= result.id()) {
-            addToTrash(retired.group(), retired.remains());
+            addToTrash(retired.group(), retired.undoState());
             if (stored != null) {
                 delta.remove(stored);
             }
-            runRetention.onRetired(key, retired.remains());
+            runRetention.onRetired(key, retired.undoState());
         }
     }
 
@@ -308,12 +308,12 @@ final class DeletionExecutor {
         addToTrash(group, runRetention.jobSettingsForUndo(group));
     }
 
-    private void addToTrash(Group group, DeletedGroup.UndoState remains) {
+    private void addToTrash(Group group, DeletedGroup.UndoState undoState) {
         entry.history().recordDeletion(group.key());
         if (group.isRenamed()) {
             entry.history().recordDeletion(Totals.withDefaultInstance(group.key())); // imports use the original key
         }
-        result = result.plusDeletedGroup(entry.trash().add(group, remains, result.id()));
+        result = result.plusDeletedGroup(entry.trash().add(group, undoState, result.id()));
     }
 
     /** Enforces the trash size limit, if the command has now deleted more than {@code deletedBefore} groups. */

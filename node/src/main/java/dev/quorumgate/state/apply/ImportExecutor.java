@@ -7,7 +7,7 @@ import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
@@ -150,8 +150,9 @@ final class ImportExecutor {
                 push.families().stream().filter(each -> each.metricCount() > 0).toList();
         // The source gateway reports its timestamps only with the precision of a gauge.
         if (group.isExpired()
-                || TimeFamilies.toSeconds(group.pushTimeNanos()) != TimeFamilies.toSeconds(times.pushedAtNanos())
-                || TimeFamilies.toSeconds(group.failure().timeNanos()) < TimeFamilies.toSeconds(times.failedAtNanos())
+                || PushTimeGauges.toSeconds(group.pushTimeNanos()) != PushTimeGauges.toSeconds(times.pushedAtNanos())
+                || PushTimeGauges.toSeconds(group.failure().timeNanos())
+                        < PushTimeGauges.toSeconds(times.failedAtNanos())
                 || group.families().size() != pushed.size()) {
             return false;
         }

@@ -5,7 +5,7 @@ import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.PushCheck;
 import dev.quorumgate.state.entry.Caller;
@@ -72,7 +72,7 @@ final class PingExecutor {
         }
         RunHistory runs = switch (ping.signal()) {
             case START -> {
-                gaugeValues.put(PingGauges.START, TimeFamilies.toSeconds(entry.timeNanos()));
+                gaugeValues.put(PingGauges.START, PushTimeGauges.toSeconds(entry.timeNanos()));
                 yield previous.runs()
                         .with(pings.releaseRunId(start.id()).withStart(start).appendLog(ping.output()));
             }
@@ -146,11 +146,11 @@ final class PingExecutor {
         pings.lastFinishedRun()
                 .flatMap(Run::duration)
                 .ifPresent(
-                        duration -> gaugeValues.put(PingGauges.DURATION, TimeFamilies.toSeconds(duration.toNanos())));
-        gaugeValues.put(PingGauges.END, TimeFamilies.toSeconds(entry.timeNanos()));
+                        duration -> gaugeValues.put(PingGauges.DURATION, PushTimeGauges.toSeconds(duration.toNanos())));
+        gaugeValues.put(PingGauges.END, PushTimeGauges.toSeconds(entry.timeNanos()));
         gaugeValues.put(PingGauges.EXIT_CODE, end.value());
         if (!end.isFailure()) {
-            gaugeValues.put(PingGauges.SUCCESS, TimeFamilies.toSeconds(entry.timeNanos()));
+            gaugeValues.put(PingGauges.SUCCESS, PushTimeGauges.toSeconds(entry.timeNanos()));
         }
         return entry.runRecorder().updateRunTimes(key, runs.with(pings));
     }

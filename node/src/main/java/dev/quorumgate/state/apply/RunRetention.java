@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 record RunRetention(EntryContext entry) {
     private static final int FAILURES_ENDED_MAX = 500;
 
-    record RetiredGroup(Group group, UndoState remains) {}
+    record RetiredGroup(Group group, UndoState undoState) {}
 
     /**
      * Updates the run history for a deletion by URL path, which is how jobs delete their own groups. The deletion
@@ -123,7 +123,7 @@ record RunRetention(EntryContext entry) {
     private void moveToTrash(GroupingKey key, long deletionId) {
         RetiredGroup retired = prepareRetirement(key, null);
         if (retired != null) {
-            entry.trash().add(retired.group(), retired.remains(), deletionId);
+            entry.trash().add(retired.group(), retired.undoState(), deletionId);
         }
     }
 
@@ -131,10 +131,10 @@ record RunRetention(EntryContext entry) {
      * Removes the history of a retired key, which the trash now holds. Job-wide settings are removed only if restoring
      * this key would bring them back.
      */
-    void onRetired(GroupingKey key, UndoState remains) {
+    void onRetired(GroupingKey key, UndoState undoState) {
         entry.history().removeTombstone(key);
         entry.history().onGroupRemoved(key);
-        if (remains.jobWideSettings().isPresent() && !jobHasCheck(key.job())) {
+        if (undoState.jobWideSettings().isPresent() && !jobHasCheck(key.job())) {
             entry.history().updateRunCounters(key.job(), counters -> counters.with(Optional.empty()));
         }
     }

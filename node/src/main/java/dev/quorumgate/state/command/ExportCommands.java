@@ -67,7 +67,7 @@ public final class ExportCommands {
     private ExportedFamily renameIfReserved(ExportedFamily family) {
         validator.checkFamilyName(family.metadata(), other -> null);
         return validator.takeErrors().isPresent()
-                        || TimeFamilies.isReservedName(family.metadata().name())
+                        || PushTimeGauges.isReservedName(family.metadata().name())
                 ? new ExportedFamily(
                         ReservedNameRewriter.addExportedPrefix(family.metadata()),
                         family.temporality(),

@@ -48,7 +48,7 @@ public final class PushCommands {
         this.scope = scope;
         this.rules = rules;
         this.source = source;
-        this.groupingLabels = TimeFamilies.seriesLabels(key);
+        this.groupingLabels = PushTimeGauges.seriesLabels(key);
         this.keyHasInstance = groupingLabels.size() == key.labels().size();
     }
 
@@ -130,7 +130,7 @@ public final class PushCommands {
                 + Utf16.truncate(Label.format(metric.labels()), 200) + " has the timestamp "
                 + metric.timestamp().orElseThrow()
                 + "; send the value alone, "
-                + (metric.hasShortTimestamp()
+                + (metric.isTimestampLikelyPartOfValue()
                         ? "without blanks between its digits"
                         : "or start the gateway with --push.drop-timestamps");
     }
@@ -194,7 +194,7 @@ public final class PushCommands {
         while (next < sorted.length) {
             labels.add(sorted[next++]);
         }
-        return keyHasInstance ? labels : TimeFamilies.withInstanceLabel(labels);
+        return keyHasInstance ? labels : PushTimeGauges.withInstanceLabel(labels);
     }
 
     private void checkMetric(PushedFamily family, PushedMetric metric) {

@@ -42,7 +42,7 @@ public final class ReservedFamilies {
      * that a copy of a group can be pushed again.
      */
     public static boolean isSetByGateway(String name) {
-        return TimeFamilies.isReservedName(name) || name.startsWith(RUN_PREFIX);
+        return PushTimeGauges.isReservedName(name) || name.startsWith(RUN_PREFIX);
     }
 
     /** Returns whether a name starts with the reserved prefix, either directly or after underscore escaping. */

@@ -5,7 +5,7 @@ import dev.quorumgate.common.tree.TreePath;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.sum.Aggregation;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.select.SelectorMatcher;
@@ -274,7 +274,7 @@ public final class GroupsDelta {
      */
     public void write(Group group, List<GroupFamily> written, List<String> removed, long sequence) {
         GroupingKey key = group.key();
-        long seriesBefore = seriesCount + (group(key) == null ? TimeFamilies.SERIES_PER_GROUP : 0);
+        long seriesBefore = seriesCount + (group(key) == null ? PushTimeGauges.SERIES_PER_GROUP : 0);
         work.spendExempt(
                 FAMILY_STEPS * (written.size() + removed.size()),
                 group.families().workToUnpack());
@@ -347,7 +347,7 @@ public final class GroupsDelta {
                         : RUN_HASH_WORK_PER_BYTE * group.runs().bytes());
         if (old == null) {
             labelNameSets = labelNameSets.with(key, byKey);
-            seriesCount += TimeFamilies.SERIES_PER_GROUP;
+            seriesCount += PushTimeGauges.SERIES_PER_GROUP;
         } else {
             stateHash -= old.hash();
         }
@@ -355,10 +355,10 @@ public final class GroupsDelta {
         updateRuleUsage(key, countIfLive(group) - countIfLive(old), 0);
         byKey = slot.withValue(group);
         if (old == null || old.pushTimeNanos() != group.pushTimeNanos()) {
-            indexTimeFamily(TimeFamilies.PUSH_TIME, old, group);
+            indexTimeFamily(PushTimeGauges.PUSH_TIME, old, group);
         }
         if (old == null || old.failure().timeNanos() != group.failure().timeNanos()) {
-            indexTimeFamily(TimeFamilies.FAILURE_TIME, old, group);
+            indexTimeFamily(PushTimeGauges.FAILURE_TIME, old, group);
         }
     }
 
@@ -382,8 +382,8 @@ public final class GroupsDelta {
             updateHashAndSeriesCount(to, null, family);
             nameIndex.renameGroup(from, to, family.metadata());
         }
-        nameIndex.renameGroup(from, to, TimeFamilies.PUSH_TIME);
-        nameIndex.renameGroup(from, to, TimeFamilies.FAILURE_TIME);
+        nameIndex.renameGroup(from, to, PushTimeGauges.PUSH_TIME);
+        nameIndex.renameGroup(from, to, PushTimeGauges.FAILURE_TIME);
         stateHash += renamed.hash() - group.hash();
         long series = countSeries(group);
         updateRuleUsage(from, -countIfLive(group), -series);
@@ -409,9 +409,9 @@ public final class GroupsDelta {
         GroupingKey key = group.key();
         chargeGroupWork(key, true);
         removeFamilies(group);
-        nameIndex.remove(key, requireFamily(key, TimeFamilies.PUSH_TIME.name()));
-        nameIndex.remove(key, requireFamily(key, TimeFamilies.FAILURE_TIME.name()));
-        seriesCount -= TimeFamilies.SERIES_PER_GROUP;
+        nameIndex.remove(key, requireFamily(key, PushTimeGauges.PUSH_TIME.name()));
+        nameIndex.remove(key, requireFamily(key, PushTimeGauges.FAILURE_TIME.name()));
+        seriesCount -= PushTimeGauges.SERIES_PER_GROUP;
         stateHash -= group.hash();
         updateRuleUsage(key, -countIfLive(group), 0);
         byKey = byKey.without(key);

@@ -7,7 +7,7 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.view.FamilyIndexEntry;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
@@ -166,7 +166,7 @@ final class LegacyDuplicateSearch extends DuplicateSearch {
      * Families are read lazily, because the group being modified may already have lost the family.
      */
     private IntFunction<MetricFamily> createFamilyReader(Leaf<GroupingKey, Integer> leaf, String name) {
-        if (TimeFamilies.isReservedName(name)) {
+        if (PushTimeGauges.isReservedName(name)) {
             return leaf.computeIfAbsent(CachedTimeFamilies.class, sameLeaf -> readTimeFamilies(sameLeaf, name)).families
                     ::get;
         }

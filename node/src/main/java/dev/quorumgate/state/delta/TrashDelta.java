@@ -79,7 +79,7 @@ public final class TrashDelta {
      * @param deletion the sequence number of the command that started the deletion
      * @return false if the group does not fit, because this deletion has filled the trash
      */
-    public boolean add(Group group, DeletedGroup.UndoState remains, long deletion) {
+    public boolean add(Group group, DeletedGroup.UndoState undoState, long deletion) {
         DeletedGroup earlier = findGroup(group.key());
         boolean wouldLoseMetrics =
                 !group.wasPushed() && earlier != null && earlier.group().wasPushed();
@@ -91,7 +91,7 @@ public final class TrashDelta {
         Group kept = wouldLoseMetrics ? Objects.requireNonNull(earlier).group() : group;
         Optional.ofNullable(trash.byKey().get(group.key())).ifPresent(this::remove);
         chargeGroupWork(kept);
-        DeletedGroup deleted = new DeletedGroup(kept, deletion, timeNanos, remains);
+        DeletedGroup deleted = new DeletedGroup(kept, deletion, timeNanos, undoState);
         boolean fits = deleted.bytes() <= availableBytesFor(deletion);
         if (fits) {
             trash = trash.with(deleted);

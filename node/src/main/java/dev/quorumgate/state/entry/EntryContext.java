@@ -9,8 +9,8 @@ import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.StateView;
 
 /**
- * The state shared by all commands of one log entry: the entry's format, timestamp and work meter, and the working copy
- * of the next view. Not thread-safe.
+ * The state shared by all commands of one log entry: the entry's format, timestamp and work limiter, and the working
+ * copy of the next view. Not thread-safe.
  */
 public final class EntryContext {
     private final long index;

@@ -10,7 +10,7 @@ import dev.quorumgate.metrics.sum.BucketMergePolicy;
 import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.Increments;
 import dev.quorumgate.metrics.sum.NotAddableException;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.EntryWorkLimiter;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * series that change, so the cost does not grow with the family's size.
  */
 public final class Totals {
-    /** The work to decode one byte of labels. */
+    /** Decoding one byte of labels counts as this many bytes toward a log entry's work limit. */
     private static final long DECODED_LABEL_BYTES = 4;
 
     private static final String BUCKET_LABEL = "le";
@@ -93,7 +93,7 @@ public final class Totals {
 
     /** Returns the key with {@code instance=""} added, unless it already has an instance label. */
     public static GroupingKey withDefaultInstance(GroupingKey key) {
-        return GroupingKey.of(TimeFamilies.seriesLabels(key));
+        return GroupingKey.of(PushTimeGauges.seriesLabels(key));
     }
 
     /**

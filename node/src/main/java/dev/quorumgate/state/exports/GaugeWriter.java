@@ -47,9 +47,9 @@ record GaugeWriter(
             }
         }
         if (temporality == Temporality.DELTA) {
-            KeyedPoints complete = new KeyedPoints(ProcessPoints.fillMissingSums(sent.family()), sent.keys());
+            KeyedPoints withSums = new KeyedPoints(ProcessPoints.fillMissingSums(sent.family()), sent.keys());
             // A delta export contains only the series that changed, so it cannot replace the others.
-            return write(stored, points.accumulateDeltas(complete, entry.totals()::spendWork), Optional.empty());
+            return write(stored, points.accumulateDeltas(withSums, entry.totals()::spendWork), Optional.empty());
         }
         KeyedPoints latest = points.acceptLatestGaugePoints(sent, false);
         boolean hasMissingSeries = latest.keys().size() < sent.keys().size()

@@ -37,8 +37,8 @@ final class ProcessTables {
     private static final long OWNERS = 5;
 
     /**
-     * The number of hash buckets shared by all resources that send a series, so that a busy job does not need a row per
-     * process.
+     * The number of hash buckets shared by all resources that send a series, so that a busy job does not need an entry
+     * per process.
      */
     private static final int START_BUCKETS = 256;
 
@@ -225,7 +225,7 @@ final class ProcessTables {
 
     /** Returns the contributions to a gauge sum, most recently written first. */
     List<GaugeContribution> readContributions(String name, List<Label> labels) {
-        SendersDelta.MutableRow row = senders.openMetadataRow(gaugeSumRowId(name, labels), 0);
+        SendersDelta.MutableRow row = senders.openMetadataRow(Label.hashSeries(name, labels), 0);
         return GaugeContribution.decode(row.get(VALUE), row.get(OWNERS));
     }
 
@@ -234,23 +234,15 @@ final class ProcessTables {
      * series is not a gauge sum.
      */
     static Optional<List<GaugeContribution>> findContributions(Senders senderTable, String name, List<Label> labels) {
-        return findValue(senderTable, gaugeSumRowId(name, labels), VALUE)
+        return findValue(senderTable, Label.hashSeries(name, labels), VALUE)
                 .map(contributions -> GaugeContribution.decode(contributions, null));
     }
 
     void putContributions(String name, List<Label> labels, List<GaugeContribution> contributions, boolean withRuns) {
-        SendersDelta.MutableRow row = senders.openMetadataRow(gaugeSumRowId(name, labels), 0);
+        SendersDelta.MutableRow row = senders.openMetadataRow(Label.hashSeries(name, labels), 0);
         row.put(VALUE, GaugeContribution.encode(contributions));
         if (withRuns) {
             row.put(OWNERS, GaugeContribution.encodeRunIds(contributions));
         }
-    }
-
-    private static long gaugeSumRowId(String name, List<Label> labels) {
-        long id = Hash64.of(name);
-        for (Label label : labels) {
-            id = Hash64.mix(Hash64.mix(id, Hash64.of(label.name())), Hash64.of(label.value()));
-        }
-        return id;
     }
 }

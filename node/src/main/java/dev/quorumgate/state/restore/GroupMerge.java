@@ -14,7 +14,7 @@ import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.metrics.sum.RestoredTotalsMerger;
 import dev.quorumgate.state.command.Hint.BackupEffect;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.PushCheck;
 import dev.quorumgate.state.entry.EntryContext;
@@ -368,7 +368,7 @@ final class GroupMerge {
         if (runGauge.metricCount() != 1 || !value.nextMetric()) {
             return runGauge;
         }
-        gauge.add(TimeFamilies.seriesLabels(group.key()), value.value());
+        gauge.add(PushTimeGauges.seriesLabels(group.key()), value.value());
         return new GroupFamily(gauge.build(runGauge.metadata()), 0, runGauge.pushedAtNanos(), 0);
     }
 

@@ -11,22 +11,23 @@ record RunHistoryRestorer(HistoryDelta history) {
      *
      * @param isStored true if the runs were merged into a stored group, so that only the job settings are restored
      */
-    void restore(Group group, DeletedGroup.UndoState remains, boolean isStored) {
+    void restore(Group group, DeletedGroup.UndoState undoState, boolean isStored) {
         if (!isStored && history.findTombstone(group.key()) == null) {
-            switch (remains.runLocation()) {
+            switch (undoState.runLocation()) {
                 case EXPIRED ->
                     history.addTombstone(group.toBuilder().markExpired().build());
                 case DELETED -> history.addTombstone(group);
                 case STORED, NOWHERE -> {}
             }
         }
-        remains.refusal()
+        undoState
+                .refusal()
                 .filter(any -> !isStored && history.refusals().byKey().get(group.key()) == null)
                 .ifPresent(history::recordRefusal);
-        if (remains.jobWideSettings().isPresent()) {
+        if (undoState.jobWideSettings().isPresent()) {
             history.updateRunCounters(
                     group.key().job(),
-                    counters -> counters.with(counters.jobWideSettings().or(remains::jobWideSettings)));
+                    counters -> counters.with(counters.jobWideSettings().or(undoState::jobWideSettings)));
         }
     }
 }

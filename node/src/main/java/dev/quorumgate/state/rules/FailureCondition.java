@@ -81,11 +81,7 @@ public record FailureCondition(
     public OptionalDouble readValueIfSelected(MetricCursor series) {
         List<Label> seriesLabels = labels.matchers().isEmpty() ? List.of() : series.labels();
         for (LabelMatcher matcher : labels.matchersByCost()) {
-            if (!matcher.matches(seriesLabels.stream()
-                    .filter(label -> label.name().equals(matcher.name()))
-                    .map(Label::value)
-                    .findFirst()
-                    .orElse(""))) {
+            if (!matcher.matches(matcher.findLabelValue(seriesLabels))) {
                 return OptionalDouble.empty();
             }
         }

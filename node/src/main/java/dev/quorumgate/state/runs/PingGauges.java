@@ -4,8 +4,8 @@ import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.command.ReservedFamilies;
-import dev.quorumgate.state.command.TimeFamilies;
 import java.util.Optional;
 
 /**
@@ -39,7 +39,7 @@ public enum PingGauges {
     }
 
     public MetricFamily createGauge(GroupingKey key, double value) {
-        return TimeFamilies.createGauge(
+        return PushTimeGauges.createGauge(
                 new FamilyMetadata(metricName(), MetricType.GAUGE, Optional.of(help), Optional.empty()), key, value);
     }
 }

@@ -166,7 +166,7 @@ public final class LabelMatcher {
         return findLabelValue(key.labels());
     }
 
-    String findLabelValue(List<Label> labels) {
+    public String findLabelValue(List<Label> labels) {
         for (Label label : labels) {
             if (label.name().equals(name)) {
                 return label.value();

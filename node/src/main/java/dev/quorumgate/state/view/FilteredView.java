@@ -3,7 +3,7 @@ package dev.quorumgate.state.view;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.PushTimeGauges;
 import java.util.function.Predicate;
 
 /**
@@ -18,8 +18,8 @@ final class FilteredView {
         long series = 0;
         for (Leaf<GroupingKey, Group> leaf : groups) {
             for (int i = 0; i < leaf.size(); i++) {
-                series +=
-                        TimeFamilies.SERIES_PER_GROUP + leaf.value(i).families().seriesCount();
+                series += PushTimeGauges.SERIES_PER_GROUP
+                        + leaf.value(i).families().seriesCount();
             }
         }
         History history = view.history()

@@ -5,7 +5,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.runs.PingHistory;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param pushTimeNanos the time of the last successful push in Unix nanoseconds, or 0 for never
  * @param failure the time and reason of the last failed push
  * @param sources the hosts that last replaced the group
- * @param families the pushed families, excluding the {@link TimeFamilies}
+ * @param families the pushed families, excluding the {@link PushTimeGauges}
  * @param renewedNanos the {@link ExpiryClock} time of the last push, restore or expiry, or 0 if expiry was disabled
  * @param isExpired true if the metrics have expired, and only the timestamps remain
  * @param hasExports true if the group holds totals from OTLP exports, which are aggregated without a rule
@@ -87,20 +87,20 @@ public record Group(
         return families.names();
     }
 
-    /** Returns the family with this name, which may be one of {@link TimeFamilies}; null if the group has none. */
+    /** Returns the family with this name, which may be one of {@link PushTimeGauges}; null if the group has none. */
     public @Nullable GroupFamily family(String name) {
-        return TimeFamilies.isReservedName(name)
+        return PushTimeGauges.isReservedName(name)
                 ? new GroupFamily(metrics(name), createdSequence, 0, 0)
                 : families.get(name);
     }
 
     /** Returns the metrics of the named family, which must exist in this group. */
     public MetricFamily metrics(String name) {
-        if (name.equals(TimeFamilies.PUSH_TIME.name())) {
-            return TimeFamilies.pushTimeGauge(key, pushTimeNanos);
+        if (name.equals(PushTimeGauges.PUSH_TIME.name())) {
+            return PushTimeGauges.pushTimeGauge(key, pushTimeNanos);
         }
-        if (name.equals(TimeFamilies.FAILURE_TIME.name())) {
-            return TimeFamilies.failureTimeGauge(key, failure.timeNanos);
+        if (name.equals(PushTimeGauges.FAILURE_TIME.name())) {
+            return PushTimeGauges.failureTimeGauge(key, failure.timeNanos);
         }
         return Objects.requireNonNull(families.metrics(name), name);
     }
@@ -110,10 +110,10 @@ public record Group(
      * It may also change with other families. The family must exist in this group.
      */
     public long fingerprint(String name) {
-        if (name.equals(TimeFamilies.PUSH_TIME.name())) {
+        if (name.equals(PushTimeGauges.PUSH_TIME.name())) {
             return pushTimeNanos;
         }
-        return name.equals(TimeFamilies.FAILURE_TIME.name()) ? failure.timeNanos : families.fingerprint(name);
+        return name.equals(PushTimeGauges.FAILURE_TIME.name()) ? failure.timeNanos : families.fingerprint(name);
     }
 
     /**

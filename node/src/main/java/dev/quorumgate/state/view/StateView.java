@@ -6,7 +6,7 @@ import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import java.util.Comparator;
@@ -100,7 +100,7 @@ public final class StateView {
 
     /** Subtracts each group's two timestamp series from a total series count. */
     public static long pushedSeriesCount(long series, long groups) {
-        return series - TimeFamilies.SERIES_PER_GROUP * groups;
+        return series - PushTimeGauges.SERIES_PER_GROUP * groups;
     }
 
     /** Returns all groups, in the order of their keys. */
@@ -108,7 +108,7 @@ public final class StateView {
         return byKey;
     }
 
-    /** Returns the index of all family names, including those of {@link TimeFamilies}. */
+    /** Returns the index of all family names, including those of {@link PushTimeGauges}. */
     public SortedTree<String, FamilyIndexEntry> byName() {
         return byName;
     }
@@ -179,7 +179,7 @@ public final class StateView {
      * keys that {@link #byKey} lacks.
      */
     public boolean isFiltered() {
-        FamilyIndexEntry pushTimeEntry = byName.get(TimeFamilies.PUSH_TIME.name());
+        FamilyIndexEntry pushTimeEntry = byName.get(PushTimeGauges.PUSH_TIME.name());
         return pushTimeEntry != null
                 && pushTimeEntry.groupsByType().get(0).byKey().size() > byKey.size();
     }

@@ -8,7 +8,7 @@ import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.proto.client.MetricFamily;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.PushTimeGauges;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -163,9 +163,10 @@ public final class PersistenceFile implements Closeable {
                 }
             });
             // Prefer the time gauges, because scrapes exposed their values. Early Pushgateway versions lack them.
-            long pushedAtNanos = removeTimeGauge(TimeFamilies.PUSH_TIME.name()).orElse(latestNanos);
+            long pushedAtNanos =
+                    removeTimeGauge(PushTimeGauges.PUSH_TIME.name()).orElse(latestNanos);
             long failedAtNanos =
-                    removeTimeGauge(TimeFamilies.FAILURE_TIME.name()).orElse(0L);
+                    removeTimeGauge(PushTimeGauges.FAILURE_TIME.name()).orElse(0L);
             try {
                 return new PushgatewayGroup(
                         GroupingKey.of(labels), List.copyOf(families.values()), pushedAtNanos, failedAtNanos);

@@ -23,7 +23,7 @@ import dev.quorumgate.proto.store.RulesRecord;
 import dev.quorumgate.proto.store.RunRecord;
 import dev.quorumgate.proto.store.RunsRecord;
 import dev.quorumgate.proto.store.SeriesRecord;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.entry.RunCounter;
 import dev.quorumgate.state.exports.ProcessTimestamps;
 import dev.quorumgate.state.runs.PingGauges;
@@ -204,7 +204,7 @@ public final class RewoundRecords implements RecordCursor {
         long nanos =
                 Math.min(rewind.clusterTimeNanos(), (long) (before.getGauge().getValue() * 1e9));
         if (PingGauges.isPingGauge(name) && name.endsWith("_time_seconds") && rewind.rewindNanos(nanos) != nanos) {
-            after.getGaugeBuilder().setValue(TimeFamilies.toSeconds(rewind.rewindNanos(nanos)));
+            after.getGaugeBuilder().setValue(PushTimeGauges.toSeconds(rewind.rewindNanos(nanos)));
         }
         return after.build().equals(before) ? oldValue : after.build().toByteArray();
     }

@@ -9,7 +9,7 @@ import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.Selectors;
 import dev.quorumgate.state.view.TestStateViews;
@@ -265,8 +265,8 @@ final class NaiveGateway implements Command.Visitor<String> {
         TreeMap<String, List<MetricFamily>> familiesByName = new TreeMap<>();
         groups.forEach((key, group) -> {
             for (MetricFamily family : List.of(
-                    TimeFamilies.pushTimeGauge(key, group.pushTime),
-                    TimeFamilies.failureTimeGauge(key, group.failureTime))) {
+                    PushTimeGauges.pushTimeGauge(key, group.pushTime),
+                    PushTimeGauges.failureTimeGauge(key, group.failureTime))) {
                 familiesByName
                         .computeIfAbsent(family.name(), any -> new ArrayList<>())
                         .add(family);

@@ -6,8 +6,8 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.proto.client.MetricType;
+import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.command.ReservedFamilies;
-import dev.quorumgate.state.command.TimeFamilies;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,8 +88,8 @@ final class GroupReader {
         return Optional.of(new PushgatewayGroup(
                         key,
                         families,
-                        readTimestampNanos(json, TimeFamilies.PUSH_TIME.name()),
-                        readTimestampNanos(json, TimeFamilies.FAILURE_TIME.name())))
+                        readTimestampNanos(json, PushTimeGauges.PUSH_TIME.name()),
+                        readTimestampNanos(json, PushTimeGauges.FAILURE_TIME.name())))
                 .filter(warnings::checkImportable);
     }
 

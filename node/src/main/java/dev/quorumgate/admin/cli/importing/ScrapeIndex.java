@@ -1,7 +1,6 @@
 package dev.quorumgate.admin.cli.importing;
 
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.Histogram;
@@ -61,7 +60,7 @@ final class ScrapeIndex {
 
     /** Marks a series as seen in the query API, and returns whether the scrape also contains the series. */
     boolean markSeen(String family, List<Label> labels) {
-        return unseen.remove(hashSeries(family, labels)) != null;
+        return unseen.remove(Label.hashSeries(family, labels)) != null;
     }
 
     /** Returns the scraped series if it has details that the query API omits. */
@@ -90,7 +89,7 @@ final class ScrapeIndex {
             if (labels.stream().noneMatch(label -> label.name().equals(GroupingKey.JOB))) {
                 continue;
             }
-            unseen.put(hashSeries(family.getName(), labels), family.getName());
+            unseen.put(Label.hashSeries(family.getName(), labels), family.getName());
             if (hasScrapeOnlyData(family.getType(), metric)) {
                 detailedMetrics.put(new Series(family.getName(), labels), metric);
             }
@@ -123,13 +122,5 @@ final class ScrapeIndex {
                 || histogram.getNegativeSpanCount() > 0
                 || histogram.getExemplarsCount() > 0
                 || histogram.getBucketList().stream().anyMatch(Bucket::hasExemplar);
-    }
-
-    private static long hashSeries(String family, List<Label> labels) {
-        long hash = Hash64.of(family);
-        for (Label label : labels) {
-            hash = Hash64.mix(Hash64.mix(hash, Hash64.of(label.name())), Hash64.of(label.value()));
-        }
-        return hash;
     }
 }

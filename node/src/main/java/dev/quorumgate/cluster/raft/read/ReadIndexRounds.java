@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.raft.read;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.base.Leadership;
 import dev.quorumgate.cluster.raft.base.PeerLink;
@@ -10,7 +11,6 @@ import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
@@ -189,17 +189,15 @@ public final class ReadIndexRounds {
 
         @GuardedBy("this")
         private boolean hasQuorum(List<Member> voterSet) {
-            return voterSet.isEmpty() || countVotersIn(voterSet, confirmedVoters) > voterSet.size() / 2;
+            return voterSet.isEmpty()
+                    || ClusterConfiguration.countVotersAmong(voterSet, confirmedVoters) > voterSet.size() / 2;
         }
 
         @GuardedBy("this")
         private boolean isQuorumImpossible(List<Member> voterSet) {
             return !voterSet.isEmpty()
-                    && voterSet.size() - countVotersIn(voterSet, unreachableVoters) <= voterSet.size() / 2;
-        }
-
-        private static long countVotersIn(List<Member> voterSet, Set<NodeId> ids) {
-            return voterSet.stream().filter(voter -> ids.contains(voter.id())).count();
+                    && voterSet.size() - ClusterConfiguration.countVotersAmong(voterSet, unreachableVoters)
+                            <= voterSet.size() / 2;
         }
     }
 }

@@ -9,7 +9,7 @@ import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.write.TextDialect;
 import dev.quorumgate.metrics.write.TextEncoder;
-import dev.quorumgate.state.command.TimeFamilies;
+import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.StateView;
@@ -74,7 +74,7 @@ public record GroupView(
                                 .map(failure -> FailureCause.of(group.key(), failure)))
                         .map(GroupRow.Failure::of),
                 evaluator.findMissedRunTime(group),
-                Stream.of(TimeFamilies.PUSH_TIME, TimeFamilies.FAILURE_TIME)
+                Stream.of(PushTimeGauges.PUSH_TIME, PushTimeGauges.FAILURE_TIME)
                         .flatMap(timeFamily -> view.family(group.key(), timeFamily.name()).stream())
                         .map(timeFamily -> FamilyView.of(view, timeFamily, group.key(), 1))
                         .toList(),

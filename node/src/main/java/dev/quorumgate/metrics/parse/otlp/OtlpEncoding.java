@@ -48,7 +48,7 @@ public enum OtlpEncoding {
                     "send smaller batches");
         }
         return ExportedResource.markSiblings(request.getResourceMetricsList().stream()
-                .map(ResourceReader::readMetric)
+                .map(ResourceReader::read)
                 .filter(resource -> resource.pointCount() > 0)
                 .toList());
     }

@@ -72,7 +72,7 @@ final class ResourceReader {
         this.fingerprint = process.resourceHash();
     }
 
-    static ExportedResource readMetric(ResourceMetrics resourceMetrics) {
+    static ExportedResource read(ResourceMetrics resourceMetrics) {
         List<KeyValue> attributes = resourceMetrics.getResource().getAttributesList();
         ResourceReader reader = new ResourceReader(attributes);
         for (ScopeMetrics scope : resourceMetrics.getScopeMetricsList()) {

@@ -130,15 +130,15 @@ public final class CommentLineParser {
     }
 
     private void readType(String name, TextFamilyBuilder family, boolean mayBeFreeText) throws MalformedPushException {
-        Token keyword = scanner.readRestOfLine();
-        MetricType type = parseType(keyword.decodeUtf8());
+        Token typeName = scanner.readRestOfLine();
+        MetricType type = parseType(typeName.decodeUtf8());
         if (type == null && mayBeFreeText) {
             return;
         }
         if (type == null) {
             throw scanner.newError(
                     "unknown metric type ",
-                    keyword,
+                    typeName,
                     scanner.hasLiteralBackslashN() ? ErrorHints.LITERAL_BACKSLASH_N : ErrorHints.TYPES);
         }
         if (!tryDeclareType(family, type)) {
@@ -167,11 +167,11 @@ public final class CommentLineParser {
         return true;
     }
 
-    private static @Nullable MetricType parseType(@Nullable String keyword) {
-        if (keyword == null) {
+    private static @Nullable MetricType parseType(@Nullable String typeName) {
+        if (typeName == null) {
             return null;
         }
-        return switch (keyword.toLowerCase(Locale.ROOT)) {
+        return switch (typeName.toLowerCase(Locale.ROOT)) {
             case "counter" -> MetricType.COUNTER;
             case "gauge" -> MetricType.GAUGE;
             case "summary" -> MetricType.SUMMARY;

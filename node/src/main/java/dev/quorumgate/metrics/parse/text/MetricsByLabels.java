@@ -32,7 +32,7 @@ public final class MetricsByLabels<M> {
             return last;
         }
         lastLabels = List.copyOf(labels);
-        last = metrics.computeIfAbsent(LabelSet.getOrCreate(lastLabels), set -> factory.apply(lastLabels));
+        last = metrics.computeIfAbsent(LabelSet.of(lastLabels), set -> factory.apply(lastLabels));
         return last;
     }
 
@@ -51,7 +51,7 @@ public final class MetricsByLabels<M> {
 
     /** Labels sorted by name. Comparable, so that colliding hash codes cannot slow the map down. */
     private record LabelSet(List<Label> sorted) implements Comparable<LabelSet> {
-        static LabelSet getOrCreate(List<Label> labels) {
+        static LabelSet of(List<Label> labels) {
             List<Label> sorted = new ArrayList<>(labels);
             sorted.sort(Label.BY_NAME);
             return new LabelSet(sorted.equals(labels) ? labels : List.copyOf(sorted));

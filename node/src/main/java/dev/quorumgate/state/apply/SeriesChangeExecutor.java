@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * Deletes, expires, merges or recounts individual series of a group, pausing when the work limit is reached. The
  * group's timestamps do not change. Single-use.
  */
-final class SeriesExecutor {
+final class SeriesChangeExecutor {
     private final EntryContext entry;
     private final Caller caller;
     private final GroupsDelta delta;
@@ -51,7 +51,7 @@ final class SeriesExecutor {
 
     private long changedCount;
 
-    SeriesExecutor(EntryContext entry, Caller caller, GroupingKey key) {
+    SeriesChangeExecutor(EntryContext entry, Caller caller, GroupingKey key) {
         this.entry = entry;
         this.caller = caller;
         this.delta = entry.groups();

@@ -16,7 +16,7 @@ import java.util.Optional;
  * The {@code push_time_seconds} and {@code push_failure_time_seconds} gauges that the gateway maintains for each group.
  * Their names and HELP texts match the Pushgateway's. Pushed families with these names are always dropped.
  */
-public final class TimeFamilies {
+public final class PushTimeGauges {
     public static final FamilyMetadata PUSH_TIME = new FamilyMetadata(
             "push_time_seconds",
             MetricType.GAUGE,
@@ -34,7 +34,7 @@ public final class TimeFamilies {
 
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private TimeFamilies() {}
+    private PushTimeGauges() {}
 
     public static boolean isReservedName(String name) {
         return name.equals(PUSH_TIME.name()) || name.equals(FAILURE_TIME.name());
