@@ -3,6 +3,7 @@
 @import dev.quorumgate.http.pages.view.JobPage
 @import dev.quorumgate.http.pages.view.JobRow
 @import dev.quorumgate.http.pages.view.TimelineView
+@import dev.quorumgate.state.command.TypeConflictMessage
 @param PageLayout frame
 @param JobPage page
 !{var strip = page.timeline();}
@@ -26,7 +27,7 @@
 <td class="result-${run.result().lowerCaseName()}">${run.result().lowerCaseName()}</td>
 <td class="host">${JobRow.formatRunLocation(run.host(), run.group(), page.commonLabels())}</td>
 <td class="n">${TimelineView.formatDuration(run)}</td>
-<td class="cause">@if(row.count() > 1)${row.isCountLowerBound() ? "At least " : ""}${row.count()} runs since @template.local(time = row.since())${run.reason().isEmpty() ? "" : "; "}@endif${DisplayFormat.truncate(DisplayFormat.formatRefusalReason(run.reason()), 300)}</td>
+<td class="cause">@if(row.count() > 1)${row.isCountLowerBound() ? "At least " : ""}${row.count()} runs since @template.local(time = row.since())${run.reason().isEmpty() ? "" : "; "}@endif${DisplayFormat.truncate(TypeConflictMessage.simplify(run.reason()), 300)}</td>
 </tr>
 @if(!run.output().isEmpty())
 <tr class="attached" data-key="${key} output"><td colspan="5"><details class="more" data-key="output"><summary>Output</summary>@template.output(text = run.output())</details></td></tr>

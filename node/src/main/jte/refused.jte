@@ -3,6 +3,7 @@
 @import dev.quorumgate.http.pages.view.GroupsPage
 @import dev.quorumgate.http.pages.view.Links
 @import dev.quorumgate.http.pages.view.RefusedPushesPage
+@import dev.quorumgate.state.command.TypeConflictMessage
 @param PageLayout frame
 @param RefusedPushesPage page
 @template.layout(frame = frame, title = "Refused pushes", content = @`
@@ -20,7 +21,7 @@
 <tbody>
 @for(var push : page.rows())
 <tr data-key="${RefusedPushesPage.rowId(push)}">
-<th scope="row" class="what">@if(push.key().isPresent())@template.labels(labels = RefusedPushesPage.visibleLabels(push), most = GroupsPage.VALUE_LENGTH_MAX, search = page.search(), list = "refused")@else<code>${push.request()}</code>@endif<pre class="reason">${DisplayFormat.formatRefusalReason(push.reason())}</pre></th>
+<th scope="row" class="what">@if(push.key().isPresent())@template.labels(labels = RefusedPushesPage.visibleLabels(push), most = GroupsPage.VALUE_LENGTH_MAX, search = page.search(), list = "refused")@else<code>${push.request()}</code>@endif<pre class="reason">${TypeConflictMessage.simplify(push.reason())}</pre></th>
 <td>@template.time(frame = frame, time = push.time())</td>
 <td data-label="From">${push.source()}</td>
 <td data-label="Node">${push.node()}</td>

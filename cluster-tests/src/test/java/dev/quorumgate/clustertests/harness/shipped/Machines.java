@@ -231,7 +231,7 @@ public final class Machines {
 
     /**
      * Writes a machine's {@code /etc/hosts}. As on Debian, the local host name resolves to a loopback address. Each
-     * host also has an alias, such as {@code new1} for {@code host1}.
+     * host also has an alias, such as {@code new1} for "host1".
      */
     private void writeHostsFile(String host) throws IOException, InterruptedException {
         StringBuilder file = new StringBuilder("127.0.0.1 localhost\n" + gatewayAddress + " " + GATEWAY + "\n");

@@ -4,7 +4,6 @@ import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.common.text.ByteCount;
 import dev.quorumgate.http.json.SampleValueFormat;
 import dev.quorumgate.http.json.Timestamps;
-import dev.quorumgate.state.command.TypeConflictMessage;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
@@ -134,14 +133,6 @@ public final class DisplayFormat {
             }
         }
         return result.toString();
-    }
-
-    /**
-     * Formats the reason why a push was rejected. Simplifies the most common reason, a type conflict, which clients get
-     * in the Pushgateway's hard-to-read wording.
-     */
-    public static String formatRefusalReason(String reason) {
-        return TypeConflictMessage.simplify(reason);
     }
 
     /** Truncates a string to {@code lengthMax} characters, and appends the number of characters omitted, if any. */

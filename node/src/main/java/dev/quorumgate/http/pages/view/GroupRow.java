@@ -6,6 +6,7 @@ import dev.quorumgate.gateway.query.GroupSize;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.command.TypeConflictMessage;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
@@ -49,7 +50,7 @@ public record GroupRow(
                     title,
                     failure.cause() == FailureCause.Cause.REFUSED,
                     DisplayFormat.toInstant(failure.timeNanos()),
-                    DisplayFormat.formatRefusalReason(failure.reason()),
+                    TypeConflictMessage.simplify(failure.reason()),
                     failure.source(),
                     failure.output());
         }
