@@ -12,7 +12,7 @@ import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Selects the native libraries of one platform from a folder of jars:
+ * Selects the native libraries of one platform from a directory of jars:
  * {@code java Natives.java strip|unpack linux-x86_64 FROM TO}.
  *
  * <p>{@code strip} copies the jars without the libraries of other platforms. All else stays as it is, in its order, so

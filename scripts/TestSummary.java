@@ -16,7 +16,7 @@ import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 
 /**
- * Prints the summary of scripts/test from folders of Surefire's reports, and exits with 1 if anything has failed. A
+ * Prints the summary of scripts/test from directories of Surefire's reports, and exits with 1 if anything has failed. A
  * step that fails counts like a test, so that a failed run never ends with "0 failed".
  */
 public final class TestSummary {

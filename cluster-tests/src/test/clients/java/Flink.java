@@ -9,7 +9,7 @@ import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
 import org.apache.flink.streaming.api.functions.sink.v2.DiscardingSink;
 
 /**
- * A Flink mini cluster whose job counts 1,000 rows, and then stays until it is killed. The arguments are the folder
+ * A Flink mini cluster whose job counts 1,000 rows, and then stays until it is killed. The arguments are the directory
  * with config.yaml, and the parallelism.
  */
 public class Flink {
