@@ -13,6 +13,8 @@ import java.util.stream.Stream;
  * The status of the other voters (peers), from one poll by a node that is about to stop. {@link SafeStopCheck} uses the
  * status to decide whether a quorum would remain.
  *
+ * <p>A drained node of version 0.1.0 that reports no state counts as {@code PERMITTED}.
+ *
  * @param isForced true if the operator accepts that all drained nodes stop
  */
 record PeerVoterStatus(ClusterView view, Member self, boolean isForced) {

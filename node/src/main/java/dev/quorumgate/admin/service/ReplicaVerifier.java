@@ -21,7 +21,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the data of all members at one log index, and lists the first groups that differ. */
+/**
+ * Compares the data of all members at one log index, and lists the first groups that differ.
+ *
+ * <p>The members stream their group hashes in key order, which needs little memory.
+ */
 final class ReplicaVerifier {
     private static final int ATTEMPTS_MAX = 10;
     private static final int DEFAULT_DIFFERENCES = 10;

@@ -34,7 +34,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
-/** Handles the RPCs that read and replace the cluster's rules. */
+/**
+ * Handles the RPCs that read and replace the cluster's rules.
+ *
+ * <p>{@code ApplyRules} rejects a lockout only if the request sets {@code refuse_lockout}, because older clients cannot
+ * confirm a lockout.
+ */
 final class RulesCalls {
     private static final int PREVIEW_GROUPS_MAX = 1000;
     private static final int KEY_LENGTH_MAX = 250;

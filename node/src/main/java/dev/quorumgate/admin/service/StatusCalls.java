@@ -19,7 +19,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Handles the RPCs that report the cluster's status, health and alarms. */
+/**
+ * Handles the RPCs that report the cluster's status, health and alarms.
+ *
+ * <p>Status needs no leader, and waits up to 1.5 s for the members' reports. Without a leader, lag is measured against
+ * the highest known commit index. The status names a leader only if a quorum confirms it.
+ */
 final class StatusCalls {
     private final ClusterAdmin admin;
 

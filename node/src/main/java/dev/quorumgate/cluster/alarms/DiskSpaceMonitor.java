@@ -25,6 +25,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The node keeps running if the cluster already rejects pushes: little is written then, and stopping another node
  * could cost the quorum.
+ *
+ * <p>Compaction starts below twice the reserve. A failed snapshot would stop the node, so compaction requires half of
+ * the reserve still free, and enough space for the snapshot. Below a quarter of the reserve, the node exits with code
+ * 14. It also does not start, because catching up requires writes.
  */
 public final class DiskSpaceMonitor implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(DiskSpaceMonitor.class);

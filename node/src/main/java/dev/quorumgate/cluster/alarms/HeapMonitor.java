@@ -22,6 +22,9 @@ import java.util.function.LongSupplier;
  * <p>A node that is catching up may hold groups that the cluster has since deleted, and its alarm would make all
  * members reject pushes. The second GC therefore counts only once the node has caught up, or if the heap is almost
  * exhausted.
+ *
+ * <p>Memory for connections and pushes does not count toward the alarm while 10% of the heap is free, because bursts
+ * are temporary.
  */
 public final class HeapMonitor implements Closeable {
     private static final long CHECK_MILLIS = 250;

@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Transfers leadership if this node is drained, if it could send only corrupt snapshots, or if another voter can reach
  * a member that this node cannot.
+ *
+ * <p>The successor is a ready, undrained voter, preferably one with free disk space, and then the one with the most
+ * recent log. A voter whose link to the leader is down cannot serve scrapes, so leadership moves after 3 s.
  */
 final class LeaderHandover {
     private static final Logger logger = LoggerFactory.getLogger(LeaderHandover.class);

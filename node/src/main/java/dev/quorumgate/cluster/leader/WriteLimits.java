@@ -15,6 +15,9 @@ import java.util.stream.Stream;
 /**
  * The limits on what the cluster can store, computed as a pure function of the members' status reports.
  *
+ * <p>An upgraded voter's new log format counts only after the voter has opened its data. A cluster still at format 3
+ * skips this wait.
+ *
  * @param refusal the reason for rejecting pushes, or empty if they are accepted or this node is a follower
  * @param entry the log entry limits, or empty on a follower and while a new leader awaits a report
  * @param peerQuota the smallest table quota of the other members. Followers also compute it, because a new leader

@@ -22,6 +22,9 @@ import org.slf4j.event.Level;
 /**
  * Runs Raft maintenance once per second, on the {@code raft-housekeeping} thread. Updates the store, retries failed
  * snapshots, logs role and leader changes, and reports a fault if Ratis has stopped.
+ *
+ * <p>If a member's log ends with the joint configuration of its removal, the member exits after 30 s, because the
+ * change may be an interrupted promotion, which resumes after a restart.
  */
 final class Housekeeping implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(Housekeeping.class);

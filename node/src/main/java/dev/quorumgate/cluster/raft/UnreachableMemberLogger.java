@@ -9,7 +9,11 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs, on the leader, when a member stops responding and when it recovers. Not thread-safe. */
+/**
+ * Logs, on the leader, when a member stops responding and when it recovers. Not thread-safe.
+ *
+ * <p>These messages replace the Ratis warnings, all of which {@code --log.level=debug} still shows.
+ */
 final class UnreachableMemberLogger {
     private static final Logger logger = LoggerFactory.getLogger(UnreachableMemberLogger.class);
 

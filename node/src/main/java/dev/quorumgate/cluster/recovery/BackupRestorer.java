@@ -28,6 +28,8 @@ import java.util.UUID;
 /**
  * Creates a data directory from a backup file, for a member of a new cluster. The new cluster always gets a different
  * ID, so that old and new nodes never accept each other.
+ *
+ * <p>The directory is created in place, not renamed, because it is often the root of a volume.
  */
 public final class BackupRestorer {
 

@@ -12,6 +12,8 @@ import java.util.stream.Collectors;
  * The result of probing which of a cluster's voters are still running. Recovering a running cluster would cause a split
  * brain: the new cluster would accept pushes that the old cluster never receives.
  *
+ * <p>An open admin port counts as a running voter even without a response, as when TLS certificates are missing.
+ *
  * @param responses one probe result per voter
  * @param leader the leader that a quorum has just confirmed, or empty if there is none
  */

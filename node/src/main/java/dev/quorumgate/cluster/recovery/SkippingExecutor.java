@@ -20,6 +20,10 @@ import java.util.function.BiFunction;
 /**
  * Applies log entries, and skips the commands that make the state machine fail. The state machine is a pure function,
  * so a failed attempt has no effect, and the failing command can be found by bisection. Not thread-safe.
+ *
+ * <p>A command fails if it causes an unchecked exception, {@code AssertionError} or {@code StackOverflowError}.
+ * Skipping preserves the sequence numbers. The exception is a multi-group push: skipping it renumbers later deletions
+ * in the same entry.
  */
 final class SkippingExecutor {
     private final BiFunction<StateView, Batch, StateTransition> stateMachine;

@@ -12,6 +12,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 /**
  * A certificate chain and its private key.
  *
+ * <p>The JDK requests a certificate and its key separately, so the key manager keeps the previous pair.
+ *
  * @param chain the certificates, leaf first
  */
 public record Credentials(List<X509Certificate> chain, PrivateKey key) {

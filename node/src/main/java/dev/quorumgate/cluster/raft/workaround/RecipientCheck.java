@@ -15,6 +15,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * Rejects Raft requests that are addressed to another member. Ratis does not check which node is listening at an
  * address. An empty node at the address of a member that lost its disk would otherwise receive that member's entries,
  * and acknowledge them in its name.
+ *
+ * <p>The leader would then commit entries that the empty node later deletes.
  */
 final class RecipientCheck extends RequestFilter {
     private final NodeId self;

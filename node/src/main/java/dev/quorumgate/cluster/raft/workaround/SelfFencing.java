@@ -23,6 +23,9 @@ import org.apache.ratis.util.CodeInjectionForTesting;
  * receives only log entries and snapshots. A Ratis leader keeps sending heartbeats even if its disk hangs, and Ratis
  * has no safe way to prevent a node's reelection. Dropping messages is always safe in Raft, and needs neither a lock
  * nor the disk.
+ *
+ * <p>We do not use Ratis's {@code pause} to keep a node from leading, because it leaves a candidate that never starts
+ * an election.
  */
 final class SelfFencing implements ServerInterceptor {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);

@@ -43,6 +43,9 @@ import java.util.stream.IntStream;
  * left long ago, and newer pushes may have arrived through other nodes.
  *
  * <p>The mutable state is confined to the {@code command-log} thread.
+ *
+ * <p>A command that is too new for the leader fails with an error that names the node to upgrade. Commands that
+ * exceeded their entry's work limit had no effect, and return to the queue.
  */
 public final class Batcher implements CommandLog, AutoCloseable {
     /**
