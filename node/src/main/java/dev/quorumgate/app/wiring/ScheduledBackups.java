@@ -35,12 +35,20 @@ import org.slf4j.LoggerFactory;
  * Takes a backup whenever the newest file in the backup directory is older than the backup interval, so a restart does
  * not affect the schedule. Because a mount can hang, only a dedicated thread accesses the directory, and no other
  * thread waits for it.
+ *
+ * <p>Non-empty backups are at least half an interval apart on the monotonic clock, so a flapping clock cannot quickly
+ * rotate them out.
+ *
+ * <p>The node verifies all checksums of a new file. Unlike {@code backup verify}, it does not load the state, which
+ * would double its heap usage.
  */
 public final class ScheduledBackups {
     private static final Logger logger = LoggerFactory.getLogger(ScheduledBackups.class);
 
     private static final Duration CHECK_PERIOD = Duration.ofSeconds(5);
     private static final Duration RETRY_DELAY = Duration.ofMinutes(1);
+
+    /** An attempt that takes longer is reported as failed until it finishes. */
     private static final Duration STALL_THRESHOLD = Duration.ofMinutes(10);
 
     private final NodeConfig config;

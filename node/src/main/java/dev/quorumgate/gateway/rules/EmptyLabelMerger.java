@@ -27,6 +27,8 @@ import org.slf4j.LoggerFactory;
  * A periodic leader task that merges each total that has an empty label value into the total without that label,
  * because Prometheus would store only one of the two. Pushes never create such totals, but earlier versions, imports,
  * restores and new rules for stored groups can. Not thread-safe.
+ *
+ * <p>The task does not wait for the next push, which may never come.
  */
 public final class EmptyLabelMerger {
     /**

@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A full cache rejects new entries instead of evicting valid ones. Every scrape reads all blocks in the same order,
  * so the least recently used block is the next one needed.
+ *
+ * <p>Uncompressed text is cached only while the cache is less than half full. A complete scrape evicts the blocks that
+ * it did not visit.
  */
 public final class ScrapeCache {
     /** The estimated heap size of a cache entry without chunks. */

@@ -32,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Password guessing must not lock out legitimate users. Existing users are verified first. Each pair of user and
  * client address has its own queue, and the queues are served round-robin. Excess attempts for unknown users are
  * rejected without verification, after the delay that a verification would have taken.
+ *
+ * <p>At most half of the cores check passwords. The cache key is a keyed hash of the user, the stored hash and the
+ * password.
  */
 final class PasswordVerifier implements AutoCloseable {
     private static final int QUEUE_MAX = 256;

@@ -24,6 +24,11 @@ import java.util.function.Consumer;
  * no other client. Under memory pressure, a reservation must cover the full length, or partially read bodies would fill
  * the memory and deadlock. The oldest full-length reservation may always grow, because its length may be unknown. A
  * body that stalls while others need its memory is rejected. Thread-safe.
+ *
+ * <p>A body is small if its declared length is at most 1/64 of the budget. Reservations that cover only the bytes
+ * received may fill a quarter of the budget, or half for small bodies. A body of unknown length counts as small for its
+ * first 16 KiB, but only within 3/8 of the budget, and must leave the last 1/16 free, so that chunked bodies do not
+ * crowd out small ones. Tiny bodies may exceed the budget by 1/8 while they arrive, and get 503 beyond that.
  */
 public final class BodyMemoryBudget {
     /** The placeholder length for a body without a declared length. */

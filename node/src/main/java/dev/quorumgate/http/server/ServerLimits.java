@@ -49,7 +49,7 @@ public record ServerLimits(
 
     /**
      * The flow control window: the number of body bytes that an HTTP/2 or gRPC client can send before the node reads
-     * them.
+     * them. The HTTP/2 connection window covers all streams, so paused streams cannot block an active one.
      */
     public static final int STREAM_WINDOW_BYTES = 64 << 10;
 

@@ -91,6 +91,7 @@ public final class OpenMetricsRules {
 
     /**
      * Returns whether a family may declare this unit. The unit must be a suffix of the family name, even in protobuf.
+     * Scrapers would otherwise reject the whole response.
      */
     public static boolean isValidUnit(String name, MetricType type, String unit) {
         return TextDialect.openMetricsFamilyName(name, type).endsWith("_" + unit);

@@ -17,6 +17,9 @@ import java.util.Optional;
  * {@code _total} suffix is therefore written as {@code unknown}, and a gauge histogram as a histogram. Created
  * timestamps, which would be additional series, are omitted.
  *
+ * <p>In OpenMetrics, {@code le} and {@code quantile} are written as {@code 1.0}. Counters and buckets include
+ * exemplars, unless an exemplar is too long or has a label name that needs quotes.
+ *
  * <p>Source: the scrapes of Pushgateway 1.11; OpenMetrics 1.0.
  */
 public enum TextDialect {

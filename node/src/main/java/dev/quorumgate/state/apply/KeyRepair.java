@@ -29,6 +29,9 @@ import java.util.TreeSet;
  *
  * <p>The migration runs once in a cluster's lifetime, and visits every key. Its work differs between replicas, so it
  * uses a separate context without work limits.
+ *
+ * <p>The affected groups are renamed. If another group already has the new key or the same series, the values are added
+ * to that group. Values that cannot be added go to the trash. Groups in the trash are repaired when they are restored.
  */
 final class KeyRepair {
     private final EntryContext entry;

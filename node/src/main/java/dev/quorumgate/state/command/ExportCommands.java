@@ -19,6 +19,8 @@ import java.util.Set;
 /**
  * Prepares the data points of one OTLP resource for the Raft log, applying the grouping labels and checks of
  * {@link PushCommands}. A large export is split into chunks, so that each command is cheap to apply. Single-use.
+ *
+ * <p>A chunk has up to {@link #PART_POINTS_MAX} points or {@link #PART_VALUE_BYTES_MAX} bytes of values.
  */
 public final class ExportCommands {
     private static final int PART_POINTS_MAX = 1000;

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
 /**
  * Counts a job's runs by result, across all its groups. The constants are part of the log format.
  *
+ * <p>The counters outlive the job's groups. A counter decreases in only one case: from 1 to 0, when the job's first
+ * ping corrects the result of its first run.
+ *
  * @param counts the number of runs for each {@link Result}
  * @param pendingRuns the pending runs, which are counted at their deadline unless they report again. A counter can
  *     therefore increase without a log entry, and need not decrease later

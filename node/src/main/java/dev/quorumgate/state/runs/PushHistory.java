@@ -11,6 +11,8 @@ import java.util.List;
  * <p>The most recent gaps of each order of magnitude are kept, so the size is bounded, and a thousand pushes in one
  * night do not evict the earlier nights. Only observations are stored, so schedule learning can change without a new
  * log format.
+ *
+ * <p>{@code History} keeps one per job, because many jobs use a new grouping key for each run.
  */
 public final class PushHistory {
     /** The smallest magnitude of a long gap: 4,096 seconds or more. */

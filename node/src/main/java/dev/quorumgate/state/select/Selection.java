@@ -18,7 +18,10 @@ import java.util.Map;
  * part of the log format. The command carries the limit.
  */
 public final class Selection {
-    /** The highest allowed limit on matching steps: about one second for the worst patterns on an idle core. */
+    /**
+     * The highest allowed limit on matching steps: about one second for the worst patterns on an idle core. Patterns
+     * such as {@code (?:a?){480}z} are slow even in RE2J. The limit allows an ordinary pattern on 250,000 host names.
+     */
     public static final long STEPS_MAX = 100_000_000;
 
     /**

@@ -21,7 +21,9 @@ import java.util.Optional;
 public final class AppliedBatches {
     static final AppliedBatches EMPTY = new AppliedBatches(SortedTree.empty(CodePointOrder.INSTANCE), 0);
 
+    /** The number of batches tracked per node process. An older batch is not applied, and its clients get 504. */
     public static final int CALLS_MAX = 64;
+
     public static final int PROPOSERS_MAX = 32;
     private static final int REASON_LENGTH_MAX = 200;
     private static final int REASONS_MAX = 4;

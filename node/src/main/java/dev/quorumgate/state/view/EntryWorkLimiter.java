@@ -25,7 +25,10 @@ public final class EntryWorkLimiter {
 
     public static final long COMMAND_UNITS = 700_000;
 
+    /** The reduced limit of one command that starts late in its entry. */
     private static final long LATE_COMMAND_UNITS = 5_000;
+
+    /** The limit for all of an entry's late commands together. */
     private static final long ALL_LATE_COMMANDS_UNITS = 150_000;
 
     /**

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class GroupFamily {
     /**
      * The size up to which a series tree is converted back to an array, which needs much less memory. Part of the log
-     * format.
+     * format. A family stays a tree if a rule expires its series.
      */
     private static final int SMALL_BYTES_MAX = 2048;
 

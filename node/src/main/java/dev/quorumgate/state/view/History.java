@@ -12,6 +12,8 @@ import dev.quorumgate.state.senders.Senders;
 /**
  * A view's records of past activity: when jobs pushed, which groups were imported, deleted or rejected, and which
  * pushes and exports were already aggregated. Does not affect scrapes. Immutable.
+ *
+ * <p>The history is part of the state hash.
  */
 public final class History {
     public static final History EMPTY = new History(

@@ -10,6 +10,9 @@ import java.util.Optional;
  *
  * <p>The result is only a hint. It is excluded from the state hash, because an earlier version does not store it.
  *
+ * <p>POST is exempt, because several sources may legitimately add to one group. Behind a load balancer, the hint
+ * requires {@code --web.trusted-proxies}.
+ *
  * @param lastHost the host of the latest push, or empty before the first push
  * @param previousHost the previous different host, or empty if there is none
  */

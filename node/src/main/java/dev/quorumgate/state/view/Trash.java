@@ -13,7 +13,10 @@ import org.jspecify.annotations.Nullable;
  * is kept. Immutable.
  */
 public final class Trash {
-    /** How long a deleted group is kept. Part of the log format. */
+    /**
+     * How long a deleted group is kept. Part of the log format. Only log entries purge the trash, so {@code TrashQuery}
+     * hides older groups in an idle cluster.
+     */
     public static final Duration RETENTION = Duration.ofDays(1);
 
     static final Trash EMPTY = new Trash(

@@ -10,7 +10,11 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.Arrays;
 
-/** Reads the length-prefixed frames of a backup file sequentially, and verifies each frame's checksum. */
+/**
+ * Reads the length-prefixed frames of a backup file sequentially, and verifies each frame's checksum.
+ *
+ * <p>A failed allocation for a frame is reported as corruption.
+ */
 final class FrameReader implements Closeable {
     private final InputStream in;
     private final MessageDigest digest = Sha256.newDigest();

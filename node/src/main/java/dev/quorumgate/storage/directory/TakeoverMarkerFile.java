@@ -8,6 +8,9 @@ import java.nio.file.Path;
 /**
  * Records the progress of a takeover (the import of a Pushgateway persistence file at first startup) in the data
  * directory, so that the takeover completes exactly once.
+ *
+ * <p>The node writes {@code begun} to the {@code takeover} file before it writes {@code identity}, and records the
+ * persistence file's size and time when it finishes.
  */
 public record TakeoverMarkerFile(Path dataDirectory) {
     private static final String STARTED = "begun\n";

@@ -11,6 +11,8 @@ import java.util.Map;
  * A streaming reader for one value in Go's gob encoding. The input starts with its type definitions. Type IDs and field
  * order differ between versions of the writing program, so the caller selects fields by name and skips the rest. Not
  * thread-safe.
+ *
+ * <p>We implement it ourselves, because Java has no maintained library for Go's gob encoding.
  */
 final class GobReader {
     // The IDs of gob's predefined types.

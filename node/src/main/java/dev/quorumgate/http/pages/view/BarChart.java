@@ -8,6 +8,8 @@ import java.util.Locale;
 /**
  * An SVG bar chart of histogram buckets. All bars have the same width, and their height shows the observation count.
  *
+ * <p>Bars use SVG attributes, because the content security policy forbids inline styles.
+ *
  * @param width the chart width in SVG units
  * @param firstLabel the axis label of the first bar, or an empty string if the chart is too narrow
  * @param lastLabel the axis label of the last bar, or an empty string if the chart is too narrow

@@ -29,6 +29,7 @@ public record DistributionView(
         List<Row> rows,
         Optional<BarChart> chart,
         int omittedRowCount) {
+    /** The maximum number of rows in the table. */
     private static final int ROWS_MAX = 200;
 
     /** A table row for one quantile or bucket. {@code percent} is the length of its bar relative to the longest bar. */

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 /**
  * The URLs of a group, relative to the web UI's base path.
  *
+ * <p>The group page's URL has one query parameter per label, which works for any labels.
+ *
  * @param query the grouping labels as a query string, for the group page
  * @param path the grouping key as the URL path that follows {@code metrics} or {@code api/v2/groups}, or empty if no
  *     path can identify the group

@@ -42,6 +42,7 @@ public record GroupView(
         List<FamilyView> families,
         String text,
         boolean isTextComplete) {
+    /** The maximum number of families on the page. */
     private static final int FAMILIES_MAX = 150;
 
     /** The maximum number of table lines on the page. Each series, quantile and bucket takes one line. */
@@ -50,6 +51,8 @@ public record GroupView(
     private static final int LINES_PER_FAMILY_MAX = 200;
     private static final int SMALL_GROUP_FAMILIES_MAX = 4;
     private static final int SMALL_GROUP_SERIES_MAX = 20;
+
+    /** The maximum size of the exposition text on the page. */
     private static final int TEXT_BYTES_MAX = 16 << 10;
 
     static GroupView of(StateView view, Group group, JobEvaluator evaluator, NameRules nameRules) {
