@@ -1,7 +1,7 @@
 # Prometheus for three nodes behind a load balancer. docker/compose.yaml uses this file unchanged.
 #
 # It works with Prometheus 2.42 or newer, and needs no feature flags. Before 3.8, some feature flags make Prometheus drop
-# histograms; see "Optional Prometheus features" in docs/operating/monitoring.md.
+# histograms; see "Optional Prometheus features" in docs/reference/prometheus.md.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

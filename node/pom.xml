@@ -209,12 +209,20 @@
         </includes>
       </resource>
       <resource>
-        <!-- The documentation that a node itself offers. -->
+        <!-- The manual that a node serves at /docs, and the files that it links to. -->
         <directory>${project.basedir}/..</directory>
         <includes>
           <include>README.md</include>
           <include>docs/**/*.md</include>
           <include>docker/*.md</include>
+          <include>docs/images/*.svg</include>
+          <include>docker/haproxy.cfg</include>
+          <include>docker/nginx.conf</include>
+          <include>docker/prometheus.yml</include>
+          <include>docker/monitoring/alerts.yml</include>
+          <include>docker/monitoring/dashboard.json</include>
+          <include>docker/systemd/quorumgate.service</include>
+          <include>proto/src/main/proto/quorumgate/admin/v1/admin.proto</include>
         </includes>
         <targetPath>page</targetPath>
       </resource>

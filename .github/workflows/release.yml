@@ -37,5 +37,5 @@ jobs:
       - run: docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
         env: {TOKEN: '${{ github.token }}'}
       - run: scripts/release push "$GITHUB_REF_NAME"
-      - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes 'See docs/operating/upgrades.md.' target/release/*
+      - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes 'See docs/CHANGELOG.md.' target/release/*
         env: {GH_TOKEN: '${{ github.token }}'}

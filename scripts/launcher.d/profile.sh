@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # it shares its variables with the launcher
-# The profiles of a node: which compilers and which collector it gets. docs/performance.md has their figures.
+# The profiles of a node: which compilers and which collector it gets. docs/reference/performance.md has their figures.
 
 # Sets $profile. A node that was given 4 GiB, or a heap of 2 GiB, has scrapes and starts that are a lasting load.
 choose_profile() {

@@ -1,4 +1,4 @@
-# Values that also exist in the prometheus-pushgateway chart have the same meaning. The guide, docs/kubernetes.md, lists the
+# Values that also exist in the prometheus-pushgateway chart have the same meaning. docs/reference/kubernetes.md lists the
 # exceptions. The web UI serves the guide at /docs?page=docs/kubernetes.md.
 
 # Number of Quorumgate pods: 1, 3 or 5.
@@ -6,7 +6,7 @@ replicaCount: 3
 # Has no effect. The pods detect whether their cluster already exists.
 founded: false
 # Pods to run in maintenance mode, such as [quorumgate-0]. After their next restart, they stay up without running the server. See
-# "Loss of quorum" in docs/kubernetes.md.
+# "Loss of quorum" in docs/reference/kubernetes.md.
 maintenance: []
 
 # By default, the Service is named RELEASE-quorumgate, and the pods RELEASE-quorumgate-0 and so on. The Service name is truncated
@@ -69,7 +69,7 @@ service:
   # nodePort: 32100
   appProtocol: ""
   clusterIP: ""
-  # See "Kubernetes node failure" in docs/kubernetes.md before you set this to Local.
+  # See "Kubernetes node failure" in docs/reference/kubernetes.md before you set this to Local.
   internalTrafficPolicy: Cluster
   ipDualStack:
     enabled: false
@@ -88,7 +88,7 @@ extraVars: []
 # Basic auth. Set basicAuthUsers: {NAME: PASSWORD}, or existingSecret: {name: NAME} for a Secret with the key web-config.yaml.
 webConfiguration: {}
 
-# Addresses or CIDR ranges whose X-Forwarded-For header is trusted. See "Client IP addresses" in docs/kubernetes.md.
+# Addresses or CIDR ranges whose X-Forwarded-For header is trusted. See "Client IP addresses" in docs/reference/kubernetes.md.
 trustedProxies: []
 
 # Mutual TLS between members and for the CLI: a Secret with tls.crt, tls.key and ca.crt.
@@ -117,7 +117,7 @@ persistentVolume:
   annotations: {}
   mountPath: /data
   subPath: ""
-  # The next two values are for migrating from a Pushgateway; see "Migrate the data" in docs/kubernetes.md.
+  # The next two values are for migrating from a Pushgateway; see "Migrate the data" in docs/reference/kubernetes.md.
   # The PVC that holds the Pushgateway's --persistence.file. The pods mount it read-only, and store their data on their own PVCs.
   existingClaim: ""
   # Name prefix of the pods' PVCs, as in data-quorumgate-0. Defaults to "data", and cannot be changed later.

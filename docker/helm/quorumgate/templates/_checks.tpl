@@ -134,7 +134,7 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
   backup.restoreFrom names a file on backup.existingClaim; set that too, or write an absolute path
 {{- end }}
 {{- if contains "://" ($backup.restoreFrom | default "") }}
-  backup.restoreFrom must be a file path, not a URL; "Backups" in docs/kubernetes.md shows how to download a backup
+  backup.restoreFrom must be a file path, not a URL; "Backups without shared storage" in docs/reference/kubernetes.md shows how to download a backup
 {{- else if isAbs ($backup.restoreFrom | default "") }}
   {{- $isMounted := and $backup.existingClaim (hasPrefix "/backups/" $backup.restoreFrom) }}
   {{- range append (.Values.extraVolumeMounts | default list) .Values.persistentVolume }}
@@ -150,7 +150,7 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
 {{- if and $backup.existingClaim (gt (int .Values.replicaCount) 1) }}
   {{- with ((lookup "v1" "PersistentVolumeClaim" (include "quorumgate.namespace" .) $backup.existingClaim).spec).accessModes }}
     {{- if not (has "ReadWriteMany" .) }}
-      backup.existingClaim needs the access mode ReadWriteMany, because all pods mount it; "Backups" in docs/kubernetes.md describes an alternative
+      backup.existingClaim needs the access mode ReadWriteMany, because all pods mount it; "Backups without shared storage" in docs/reference/kubernetes.md describes an alternative
     {{- end }}
   {{- end }}
 {{- end }}
@@ -275,7 +275,7 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
   {{- end }}
   {{- $size := (first $set.spec.volumeClaimTemplates).spec.resources.requests.storage }}
   {{- if ne (include "quorumgate.number" (list "" $size) | float64) (include "quorumgate.number" (list "persistentVolume.size" .Values.persistentVolume.size) | float64) }}
-    persistentVolume.size was {{ $size }}, and Kubernetes cannot change it in a StatefulSet; see "Expand the volumes" in docs/kubernetes.md
+    persistentVolume.size was {{ $size }}, and Kubernetes cannot change it in a StatefulSet; see "Expand the volumes" in docs/reference/kubernetes.md
   {{- end }}
 {{- end }}
 {{- end }}
@@ -302,7 +302,7 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
     {{- end }}
   {{- end }}
   {{- if and $old (not $isTaken) }}
-    the cluster would start without the Pushgateway's data; set persistentVolume.existingClaim to its PVC ({{ join " or " $old }}), or remove --persistence.file from extraArgs; see "Migrate the data" in docs/kubernetes.md
+    the cluster would start without the Pushgateway's data; set persistentVolume.existingClaim to its PVC ({{ join " or " $old }}), or remove --persistence.file from extraArgs; see "Migrate the data" in docs/reference/kubernetes.md
   {{- end }}
 {{- end }}
 {{- /* The Pushgateway's chart creates the account by default. Each namespace has the account "default", unless Helm sees no objects. */}}

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 /**
  * An intentional, documented difference between Quorumgate and the Pushgateway.
  *
- * @param row the start of the matching table row in {@code docs/differences.md}
+ * @param row the start of the matching table row in {@code docs/reference/differences.md}
  * @param reason why Quorumgate differs
  * @param aspects the parts of the response, or of the following scrape, that may differ
  * @param condition matches, as narrowly as possible, the steps in which the difference occurs and Quorumgate behaves as

@@ -10,7 +10,7 @@ import java.util.Optional;
  *
  * <p>To add a flag, declare it here and read its value in {@link NodeConfigReader}. A flag whose default is
  * {@code true} or {@code false} is a switch. The environment variable, help and man page are generated from the
- * declaration. {@code ConfigurationPageTest} generates the table for {@code docs/configuration.md}.
+ * declaration. {@code ConfigurationPageTest} generates the table for {@code docs/reference/configuration.md}.
  */
 enum Flag {
     WEB_LISTEN_ADDRESS("--web.listen-address=:9091", "HTTP listen address. Repeat the flag for multiple addresses."),

@@ -9,11 +9,11 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the flag table in {@code docs/configuration.md} matches the declared flags. After changing a flag, run
- * this test and copy the generated {@code node/target/configuration.md} to {@code docs}.
+ * Checks that the flag table in {@code docs/reference/configuration.md} matches the declared flags. After changing a flag, run
+ * this test and copy the generated {@code node/target/configuration.md} to {@code docs/reference}.
  */
 class ConfigurationPageTest {
-    private static final Path PAGE = Path.of("../docs/configuration.md");
+    private static final Path PAGE = Path.of("../docs/reference/configuration.md");
     private static final Path GENERATED = Path.of("target/configuration.md");
     private static final String HEADER = "| Flag | Default | Description |\n| --- | --- | --- |\n";
 
@@ -26,7 +26,9 @@ class ConfigurationPageTest {
         String generated = page.substring(0, start) + HEADER + renderFlagTable() + page.substring(end);
 
         Files.writeString(GENERATED, generated);
-        assertThat(page).as("copy node/target/configuration.md to docs/").isEqualTo(generated);
+        assertThat(page)
+                .as("copy node/target/configuration.md to docs/reference/")
+                .isEqualTo(generated);
     }
 
     private static String renderFlagTable() {

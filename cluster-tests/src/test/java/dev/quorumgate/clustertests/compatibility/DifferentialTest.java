@@ -108,9 +108,9 @@ class DifferentialTest {
                 .allSatisfy(each -> assertThat(rows).as(each.name()).anyMatch(row -> row.startsWith(each.row())));
     }
 
-    /** Returns the first cell of each table row in {@code docs/differences.md}. */
+    /** Returns the first cell of each table row in {@code docs/reference/differences.md}. */
     private static List<String> readDocumentedDifferences() throws IOException {
-        String page = Files.readString(Build.root().resolve("docs/differences.md"));
+        String page = Files.readString(Build.root().resolve("docs/reference/differences.md"));
         return page.lines()
                 .filter(line -> line.startsWith("| "))
                 .map(line -> line.split(" \\| ", -1)[0].substring(2))

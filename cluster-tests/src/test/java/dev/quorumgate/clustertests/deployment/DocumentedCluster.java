@@ -43,7 +43,7 @@ final class DocumentedCluster {
         this.balancerCommands = start.takeCommands(4);
         this.clientCommands = start.takeCommands(2);
         start.assertAllCommandsRun();
-        new Procedure(machines, "docs/operating.md", "Operating Quorumgate").runRemaining(OPERATOR);
+        new Procedure(machines, "docs/operating.md", "Operate a cluster").runRemaining(OPERATOR);
     }
 
     /** Runs the documented steps up to a healthy three-member cluster, without the load balancer. */

@@ -39,15 +39,14 @@ import org.junit.jupiter.api.Timeout;
 class GuideTest {
     private static final String OPERATING = "docs/operating.md";
     private static final String BACKUPS = "docs/operating/backups.md";
-    private static final String FAILURES = "docs/operating/failures.md";
-    private static final String MEMBERS = "docs/operating/members.md";
+    private static final String MEMBERS = "docs/reference/members.md";
     private static final String RECOVERY = "docs/operating/recovery.md";
     private static final String UPGRADES = "docs/operating/upgrades.md";
 
     private static final List<String> IN_SERVICE_TEST = List.of(
             "If a node waits",
             "Two load balancers",
-            "Change a setting",
+            "Change settings",
             "Without the Debian package",
             "Upgrading",
             "Replace a member",
@@ -57,28 +56,35 @@ class GuideTest {
             "Ports below 1024");
     private static final List<String> IN_TRY_DEB = List.of("Thread dumps, heap dumps and profiles");
     private static final List<String> IN_THIS_TEST = List.of(
-            "Operating Quorumgate",
+            "Operate a cluster",
             "Start a cluster",
+            "Show the status",
             "Routine checks",
             "One node is down",
-            "Network partition",
             "Rolling restart",
             "Roll back a failed upgrade",
             "Add a member",
             "Take a backup and rehearse a restore",
             "Loss of quorum",
             "Change all addresses",
-            "Recover deleted groups",
-            "Clock skew",
-            "Wrong MTU",
-            "Full disk",
-            "Compare the data of the members");
+            "Recover deleted groups");
 
     @Test
     void everyGuideSectionIsCoveredByTest() throws IOException {
         Path docs = Build.root().resolve("docs");
         try (Stream<Path> tasks = Files.list(docs.resolve("operating"))) {
-            Path[] pages = Stream.concat(Stream.of(docs.resolve("clustering.md"), docs.resolve("operating.md")), tasks)
+            Path[] pages = Stream.concat(
+                            Stream.of(
+                                            "clustering.md",
+                                            "operating.md",
+                                            "reference/backups.md",
+                                            "reference/jvm.md",
+                                            "reference/load-balancers.md",
+                                            "reference/members.md",
+                                            "reference/recovery.md",
+                                            "reference/systemd.md")
+                                    .map(docs::resolve),
+                            tasks)
                     .toArray(Path[]::new);
 
             assertThat(Guide.read(pages).sections())
@@ -124,17 +130,17 @@ class GuideTest {
                 "scp monday.qgb host1: && ssh host1 sudo install -D -m 600 -t /var/backups/quorumgate monday.qgb");
         new Procedure(machines, BACKUPS, "Recover deleted groups").runRemaining("host1");
         assertThat(scrape(machines, "host3")).contains(sampleLine("etl", 3), sampleLine("db", 5));
-        new Procedure(machines, OPERATING, "Compare the data of the members").runRemaining(OPERATOR);
     }
 
     private static void runNodeDownAndRoutineChecks(Machines machines, DocumentedCluster cluster) throws Exception {
-        Procedure nodeDown = new Procedure(machines, FAILURES, "One node is down");
+        Procedure nodeDown = new Procedure(machines, RECOVERY, "One node is down");
         cluster.kill("host3");
         assertThat(machines.runChecked(OPERATOR, "! " + nodeDown.takeCommand())).containsPattern("error +host3");
         push(machines, "host1", "etl", 4);
         nodeDown.runRemaining("host3");
         assertThat(scrape(machines, "host3")).contains(sampleLine("etl", 4));
-        assertThat(new Procedure(machines, OPERATING, "Routine checks").runRemaining(OPERATOR))
+        new Procedure(machines, OPERATING, "Routine checks").runRemaining(OPERATOR);
+        assertThat(new Procedure(machines, OPERATING, "Show the status").runRemaining(OPERATOR))
                 .contains(HOSTS);
     }
 
@@ -145,15 +151,22 @@ class GuideTest {
 
         machines.isolate("host1", HOSTS);
         machines.awaitReady("host2");
-        Procedure partition = new Procedure(machines, FAILURES, "Network partition");
+        Procedure partition = new Procedure(machines, runbook("NodeCutOff"), "Diagnosis");
         partition.runNext(OPERATOR);
         assertThat(partition.runNext(OPERATOR)).contains("host1");
         machines.heal();
-        partition.runRemaining(OPERATOR);
+        partition.assertAllCommandsRun();
+        new Procedure(machines, runbook("NodeCutOff"), "Mitigation").runRemaining(OPERATOR);
 
-        new Procedure(machines, FAILURES, "Clock skew").runRemaining(OPERATOR);
-        new Procedure(machines, FAILURES, "Wrong MTU").runRemaining("host2");
-        new Procedure(machines, "docs/operating/disk-and-memory.md", "Full disk").runRemaining(OPERATOR);
+        new Procedure(machines, runbook("ClockSkew"), "Diagnosis").runRemaining(OPERATOR);
+        new Procedure(machines, runbook("PushesFail"), "Wrong MTU").runRemaining("host2");
+        Procedure fullDisk = new Procedure(machines, runbook("NoSpace"), "Diagnosis");
+        fullDisk.runNext(OPERATOR);
+        fullDisk.runRemaining("host1");
+    }
+
+    private static String runbook(String alert) {
+        return "docs/runbooks/Quorumgate" + alert + ".md";
     }
 
     private static void runAddMemberProcedure(Machines machines, DocumentedCluster cluster) throws Exception {
@@ -224,7 +237,7 @@ class GuideTest {
             machines.runChecked(host, "sudo systemctl stop quorumgate");
         }
 
-        Procedure addressChange = new Procedure(machines, RECOVERY, "Change all addresses");
+        Procedure addressChange = new Procedure(machines, "docs/reference/recovery.md", "Change all addresses");
         cluster.runAll("host1", addressChange.takeCommands(2));
         cluster.runAll(OPERATOR, addressChange.takeCommands(2));
         List<String> restore = addressChange.takeCommands(2);

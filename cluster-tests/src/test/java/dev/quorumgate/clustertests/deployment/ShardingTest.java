@@ -39,7 +39,7 @@ class ShardingTest {
         TestCluster.Builder builder = run.cluster().flags("--web.trusted-proxies=127.0.0.1");
         ClusterNode buildsShard = builder.startSingle("builds");
         ClusterNode defaultShard = builder.startSingle("others");
-        String guide = Files.readString(Build.root().resolve("docs/operating/sharding.md"))
+        String guide = Files.readString(Build.root().resolve("docs/reference/sizing.md"))
                 .replace("builds.example:9091", startBalancer(run, buildsShard, tls))
                 .replace("others.example:9091", startBalancer(run, defaultShard, tls));
         String router = startRouter(run, guide, tls);

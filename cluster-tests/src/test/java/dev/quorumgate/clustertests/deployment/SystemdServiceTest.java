@@ -46,10 +46,13 @@ import org.junit.jupiter.api.Timeout;
 @ClusterTest
 @Timeout(value = 20, unit = TimeUnit.MINUTES) // the first test builds the machines and the packages
 class SystemdServiceTest {
-    private static final String MEMBERS = "docs/operating/members.md";
+    private static final String MEMBERS = "docs/reference/members.md";
     private static final String BACKUPS = "docs/operating/backups.md";
     private static final String SECURITY = "docs/security.md";
-    private static final String SYSTEMD = "docs/operating/systemd.md";
+    private static final String CERTIFICATES = "docs/reference/certificates.md";
+    private static final String RECOVERY = "docs/operating/recovery.md";
+    private static final String SETTINGS = "docs/operating/systemd.md";
+    private static final String SYSTEMD = "docs/reference/systemd.md";
     private static final String PLAIN_INSTALLATION = "sudo apt install ./quorumgate_*.deb";
     private static final int PUSHES = 50;
 
@@ -107,7 +110,7 @@ class SystemdServiceTest {
         cluster.setUpBalancer(SECOND_BALANCER);
         String virtualIp = machines.moveGatewayToFreeAddress();
         for (String host : List.of(BALANCER, SECOND_BALANCER)) {
-            Procedure keepalived = new Procedure(machines, CLUSTERING, "Two load balancers");
+            Procedure keepalived = new Procedure(machines, "docs/reference/load-balancers.md", "Two load balancers");
             keepalived.runNext(host);
             machines.runChecked(host, keepalived.takeCommand().replace("192.0.2.10", virtualIp));
             keepalived.runRemaining(host);
@@ -137,7 +140,7 @@ class SystemdServiceTest {
         machines.destroy("host3");
         load.awaitMorePushes(PUSHES);
         machines.boot("host3");
-        Procedure replacement = new Procedure(machines, MEMBERS, "Replace a member");
+        Procedure replacement = new Procedure(machines, RECOVERY, "Replace a member");
         replacement.runNext(OPERATOR);
         machines.runChecked("host3", PLAIN_INSTALLATION);
         cluster.installFiles("host3");
@@ -156,7 +159,7 @@ class SystemdServiceTest {
 
         machines.destroy("host3");
         machines.boot("host3");
-        machines.runChecked(OPERATOR, new Procedure(machines, MEMBERS, "Replace a member").takeCommand());
+        machines.runChecked(OPERATOR, new Procedure(machines, RECOVERY, "Replace a member").takeCommand());
         cluster.setUpMember("host3");
         Await.untilAsserted(
                 "systemd shows the next step",
@@ -180,7 +183,7 @@ class SystemdServiceTest {
         assertThat(gateway.push("/job/etl", "rows 7\n").status()).isEqualTo(200);
 
         assertRejectsInvalidSettings(machines);
-        new Procedure(machines, SECURITY, "Replace the CA").runRemaining(OPERATOR);
+        new Procedure(machines, CERTIFICATES, "Replace the CA").runRemaining(OPERATOR);
         Await.until(
                 "the old certificate is refused",
                 () -> machines.run(OPERATOR, "quorumgate status --tls-dir=old-tls/alice --tls-ca-file=tls/ca.crt")
@@ -288,13 +291,13 @@ class SystemdServiceTest {
     }
 
     /**
-     * Sets up the certificate expiry alert from {@code docs/security.md}. Each YAML block there names its target file
+     * Sets up the certificate expiry alert from the manual. Each YAML block there names its target file
      * in the first line.
      */
     private static void setUpCertificateAlert(Machines machines) throws Exception {
         machines.runChecked(OPERATOR, "sudo apt install prometheus prometheus-blackbox-exporter");
         Matcher block = Pattern.compile("(?s)```yaml\n# (/etc/prometheus/\\S+)\n(.*?)```")
-                .matcher(Files.readString(Build.root().resolve(SECURITY)));
+                .matcher(Files.readString(Build.root().resolve(CERTIFICATES)));
         while (block.find()) {
             machines.runChecked(OPERATOR, "sudo tee " + block.group(1) + " <<'END'\n" + block.group(2) + "END");
         }
@@ -310,7 +313,7 @@ class SystemdServiceTest {
         Machines machines = Machines.create(run);
         machines.upload(DebianPackage.ofThisBuild(), "host1");
         machines.runChecked("host1", PLAIN_INSTALLATION);
-        String change = new Procedure(machines, SYSTEMD, "Change a setting").takeCommand();
+        String change = new Procedure(machines, SETTINGS, "Change settings").takeCommand();
         String pid = machines.runChecked("host1", "systemctl show -P MainPID quorumgate");
 
         machines.runChecked(
@@ -375,7 +378,7 @@ class SystemdServiceTest {
     %sEND
     sudo systemctl start pushgateway
     """.formatted(
-                        Guide.readCodeBlock("migration.md", "Sandboxed systemd unit (Ansible role)", "ini")));
+                        Guide.readCodeBlock("reference/migration.md", "Sandboxed systemd unit (Ansible role)", "ini")));
         Await.until("the node is ready", machines.plainHttpClient("host1")::isReady);
         assertThat(machines.plainHttpClient("host1").push("/job/kept", "m 1\n").status())
                 .isEqualTo(200);
@@ -398,7 +401,7 @@ class SystemdServiceTest {
                 "host1",
                 "sudo apt install prometheus-pushgateway && curl -sSf --retry 9 --retry-connrefused localhost:9091/-/ready"
                         + " && sudo QUORUMGATE_START=no apt install ./quorumgate_*.deb");
-        String change = new Procedure(machines, SYSTEMD, "Change a setting").takeCommand();
+        String change = new Procedure(machines, SETTINGS, "Change settings").takeCommand();
         String check = "sudo quorumgate serve --check=config";
         assertThat(machines.runChecked("host1", check))
                 .as("before a migration")
@@ -431,7 +434,7 @@ class SystemdServiceTest {
      * unwritable backup path.
      */
     private static void assertRejectsInvalidSettings(Machines machines) throws Exception {
-        String change = new Procedure(machines, SYSTEMD, "Change a setting").takeCommand();
+        String change = new Procedure(machines, SETTINGS, "Change settings").takeCommand();
         String pid = machines.runChecked(
                 "host1",
                 "systemctl show -p MainPID quorumgate; sudo cp -a /etc/quorumgate /etc/default/quorumgate --parents .");

@@ -52,6 +52,9 @@ class CombinedRecipesTest {
     private static final String PUSHING = "pushing.md";
     private static final String AGGREGATION = "aggregation.md";
     private static final String OTLP = "opentelemetry.md";
+    private static final String OTLP_REFERENCE = "reference/otlp.md";
+    private static final String TOTALS = "reference/aggregation.md";
+    private static final String PROMETHEUS = "reference/prometheus.md";
     private static final String MONITORING = "operating/monitoring.md";
     private static final String AUTHENTICATION = "Authentication and TLS";
     private static final String SDK = "Configure the SDK";
@@ -191,7 +194,7 @@ class CombinedRecipesTest {
      * reporting the partition.
      */
     private void movePartition() throws Exception {
-        addRule(OTLP, "Gauges");
+        addRule(OTLP_REFERENCE, "Gauges");
         startConsumer("900", "3");
         startConsumer("5", "100000");
         awaitValues(prometheus, Map.of("lag{job='consumer'}", 905));
@@ -234,8 +237,8 @@ class CombinedRecipesTest {
     }
 
     private void migrateFromOtherGateways() throws Exception {
-        addRule(AGGREGATION, "prom-aggregation-gateway");
-        addRule(AGGREGATION, "Gravel Gateway");
+        addRule(TOTALS, "prom-aggregation-gateway");
+        addRule(TOTALS, "Gravel Gateway");
         for (int i = 0; i < 2; i++) {
             push("web", "clicks 2");
             push("queue", "queued_items 2\nworkers 2");
@@ -245,7 +248,7 @@ class CombinedRecipesTest {
     }
 
     private void promoteResourceAttribute() throws Exception {
-        addRule(OTLP, "Groups");
+        addRule(OTLP_REFERENCE, "Groups");
         for (String session : List.of("a", "b")) {
             runSender(
                     "export.py",
@@ -274,7 +277,7 @@ class CombinedRecipesTest {
         String collector = "127.0.0.1:" + FreePorts.allocate();
         Path configuration = writeWithNodeAddress(
                 "collector.yml",
-                Guide.readCodeBlock(OTLP, "Behind a Collector", "yaml")
+                Guide.readCodeBlock(OTLP_REFERENCE, "Behind a Collector", "yaml")
                         .replaceAll("(?m)^( +)# ", "$1")
                         .replace("ca.crt", ca.toString())
                         .replace("localhost:4317", "127.0.0.1:" + FreePorts.allocate())
@@ -293,11 +296,11 @@ class CombinedRecipesTest {
     /** Enables created timestamps and native histograms, with the settings for Prometheus versions before 3.8. */
     private void enableOptionalFeatures() throws Exception {
         String section = "Optional Prometheus features";
-        String classic = findInManual(MONITORING, section, "`(always_scrape.*?)`");
+        String classic = findInManual(PROMETHEUS, section, "`(always_scrape.*?)`");
         Prometheus withZeros = startPrometheus(
-                "zeros", classic, List.of(findInManual(MONITORING, section, "`(--enable-feature=created.*?)`")));
+                "zeros", classic, List.of(findInManual(PROMETHEUS, section, "`(--enable-feature=created.*?)`")));
         Prometheus withNative = startPrometheus(
-                "native", classic, List.of(findInManual(MONITORING, section, "`(--enable-feature=native.*?)`")));
+                "native", classic, List.of(findInManual(PROMETHEUS, section, "`(--enable-feature=native.*?)`")));
         push("functions", "# TYPE errors_total counter\nerrors_total 1");
         String bucket = "java_size_bytes_bucket{le='100.0'}";
         awaitValues(withZeros, Map.of(bucket, 1, "increase(errors_total[5m]) >= bool 1", 1));
@@ -313,17 +316,15 @@ class CombinedRecipesTest {
     }
 
     private Prometheus startPrometheus(String name, String setting, List<String> flags) throws Exception {
-        String tls = findInManual(MONITORING, AUTHENTICATION, "`(scheme: .*?)`") + "\n    "
-                + findInManual(MONITORING, AUTHENTICATION, "`(tls_config: .*?)`")
-                        .replace("FILE", ca.toString());
-        String configuration = Guide.readCodeBlock(MONITORING, AUTHENTICATION, "yaml")
+        String configuration = Guide.readCodeBlock(MONITORING, "Scrape jobs", "yaml")
+                .replaceAll("\\w+-ca\\.crt", ca.toString())
                 .replace(
                         "alerts.yml",
                         Build.root().resolve("docker/monitoring/alerts.yml").toString())
                 .replace(
                         "/etc/prometheus/quorumgate.password",
                         writeWithNodeAddress("password", "secret").toString())
-                .replace("static_configs:", String.join("\n    ", tls, setting, "static_configs:"));
+                .replace("static_configs:", String.join("\n    ", setting, "static_configs:"));
         return Prometheus.start(
                 run,
                 name,
@@ -389,7 +390,7 @@ class CombinedRecipesTest {
     }
 
     private static String curlExportCommand() throws IOException {
-        return findInManual(OTLP, SDK, "(?s)    (curl .*?)\n\n");
+        return findInManual(OTLP_REFERENCE, "Endpoints", "(?s)    (curl .*?)\n\n");
     }
 
     /** Returns capture group 1 of the first match after a heading in a manual page. */

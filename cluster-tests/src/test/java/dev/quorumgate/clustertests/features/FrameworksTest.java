@@ -26,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Goal: the recipes in {@code docs/frameworks.md} work.
+ * Goal: the recipes in {@code docs/reference/frameworks.md} work.
  *
  * <p>Method: runs each recipe with the real framework, replacing only the gateway address.
  */
@@ -39,8 +39,8 @@ class FrameworksTest {
     /** A node configured with a recipe's rules, and the recipe's framework settings file. */
     private record Recipe(Gateway node, Path settings) {
         static Recipe start(TestRun run, String heading, String file) throws Exception {
-            String page = Files.readString(Build.root().resolve("docs/frameworks.md"));
-            List<String> blocks = YAML.matcher(page.substring(page.indexOf("### " + heading)))
+            String page = Files.readString(Build.root().resolve("docs/reference/frameworks.md"));
+            List<String> blocks = YAML.matcher(page.substring(page.indexOf("## " + heading)))
                     .results()
                     .map(block -> block.group(1))
                     .toList();

@@ -176,8 +176,8 @@ class OtlpSdksTest {
                 Files.writeString(run.directory("backend").resolve("empty.yml"), ""),
                 address,
                 List.of("--web.enable-remote-write-receiver", FEATURES));
-        String recipe =
-                Files.readString(Build.root().resolve("docs/opentelemetry.md")).split("# Remote write\n", 2)[1];
+        String recipe = Files.readString(Build.root().resolve("docs/reference/prometheus.md"))
+                .split("# Remote write\n", 2)[1];
         Path configuration = Files.writeString(
                 run.directory("agent").resolve("agent.yml"),
                 recipe.split("```(yaml)?\n", 3)[1]

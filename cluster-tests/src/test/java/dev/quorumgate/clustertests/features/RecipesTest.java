@@ -119,7 +119,7 @@ class RecipesTest {
                     List.of(shell),
                     findFirstLine("../README.md", line -> line.contains("/ping/"))
                             .replace("sleep 1;", "backup.sh;")));
-            recipes.add(new Recipe("the line of the API", List.of(shell), findBackupCommand("http-api.md")));
+            recipes.add(new Recipe("the line of the API", List.of(shell), findBackupCommand("reference/http-api.md")));
         }
         return recipes;
     }

@@ -164,7 +164,7 @@ class SdkMatrixTest {
 
     private static NodeProcess startCollector(TestRun run, String route, String address, Gateway gateway)
             throws Exception {
-        String manual = Files.readString(Build.root().resolve("docs/opentelemetry.md"))
+        String manual = Files.readString(Build.root().resolve("docs/reference/otlp.md"))
                 .split("# Behind a Collector\n", 2)[1]
                 .split("```(yaml)?\n", 3)[1];
         assertThat(manual).contains("batch: {}");

@@ -77,7 +77,7 @@ class VolumeLossTest {
         cluster.run("kubectl delete pvc data-quorumgate-{0,1,2} --timeout=90s");
 
         cluster.run("python3 -m http.server -b 10.200.0.100 -d " + files + " 8080 >$LAB/files.log 2>&1 &");
-        String values = Guide.readCodeBlock("kubernetes.md", "Backups", "yaml")
+        String values = Guide.readCodeBlock("reference/kubernetes.md", "Backups without shared storage", "yaml")
                 .replace("https://files.example.org", "http://10.200.0.100:8080");
         assertThat(cluster.helmUpgrade("-f " + Files.writeString(files.resolve("values.yaml"), values)))
                 .doesNotContain("would violate PodSecurity");

@@ -227,7 +227,7 @@ class FailedEntryTest {
     /** Runs a command from the manual's recovery procedure, substituting the paths and addresses of the given node. */
     private static Cli.Result runDocumentedCommand(
             String command, FaultyBuild build, TestCluster cluster, ClusterNode node) throws Exception {
-        String procedure = Files.readString(Build.root().resolve("docs/operating/recovery.md"))
+        String procedure = Files.readString(Build.root().resolve("docs/reference/recovery.md"))
                 .split("## An entry cannot be applied", 2)[1];
         String line = procedure
                 .lines()

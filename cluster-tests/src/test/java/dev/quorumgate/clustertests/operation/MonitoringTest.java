@@ -17,6 +17,7 @@ import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.shipped.AlertRules;
 import dev.quorumgate.clustertests.harness.shipped.Dashboard;
+import dev.quorumgate.clustertests.harness.shipped.Guide;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -62,12 +63,6 @@ class MonitoringTest {
             Pattern.compile("^ {8}expr: (?:\\|\\n)?(.*\\n(?: {10}.*\\n)*)", Pattern.MULTILINE);
     private static final List<Path> CASES =
             List.of(ALERTS.resolveSibling("alerts.test.yml"), ALERTS.resolveSibling("alerts-daily.test.yml"));
-
-    /** This constant and the next two are indexes of YAML examples in the monitoring guide. */
-    private static final int JOBS_WITHOUT_AUTH = 0;
-
-    private static final int JOBS_WITH_AUTH = 1;
-    private static final int ACCESS_SECTION = 2;
 
     private static final String PASSWORD = "secret";
     private static final String USERS = """
@@ -115,11 +110,11 @@ class MonitoringTest {
         Path directory = run.directory("prometheus");
         Files.copy(ALERTS, directory.resolve("alerts.yml"));
 
-        for (int exampleIndex : List.of(JOBS_WITHOUT_AUTH, JOBS_WITH_AUTH)) {
+        for (ScrapeJobs jobs : ScrapeJobs.values()) {
             assertPromtoolSucceeds(
                     "check",
                     "config",
-                    Files.writeString(directory.resolve("prometheus.yml"), readYamlExample(exampleIndex))
+                    Files.writeString(directory.resolve("prometheus.yml"), jobs.read())
                             .toString());
         }
     }
@@ -197,7 +192,7 @@ class MonitoringTest {
         MonitoredCluster monitored = MonitoredCluster.start(run);
         TestCluster cluster = monitored.cluster();
         Dashboard dashboard = Dashboard.load();
-        Prometheus anonymous = monitored.startPrometheus(JOBS_WITHOUT_AUTH);
+        Prometheus anonymous = monitored.startPrometheus(ScrapeJobs.WITHOUT_AUTH);
         Await.until(
                 "no backup is reported", () -> anonymous.firingAlerts().contains("QuorumgateNoBackup{job=quorumgate}"));
         assertThat(dashboard.queryValue(anonymous, "Last backup age")).isEqualTo(-1);
@@ -218,19 +213,19 @@ class MonitoringTest {
 
         Files.writeString(monitored.webConfig(), USERS);
         monitored.assertCannotBeScraped(anonymous);
-        assertThat(monitored.runDoctor(JOBS_WITHOUT_AUTH))
+        assertThat(monitored.runDoctor(ScrapeJobs.WITHOUT_AUTH))
                 .contains("the nodes require basic auth, and the job has no credentials");
 
         monitored.cli().applyRules(RULES + "access:\n" + OTHER_PERMISSIONS);
         cluster.node("n2").kill();
         cluster.node("n2").start();
         cluster.awaitAllReady();
-        Prometheus secured = monitored.startPrometheus(JOBS_WITH_AUTH);
+        Prometheus secured = monitored.startPrometheus(ScrapeJobs.WITH_AUTH);
         monitored.assertCannotBeScraped(secured);
-        assertThat(monitored.runDoctor(JOBS_WITH_AUTH)).contains("lacks the permission", "scrapes get 403");
+        assertThat(monitored.runDoctor(ScrapeJobs.WITH_AUTH)).contains("lacks the permission", "scrapes get 403");
 
-        monitored.cli().applyRules(RULES + readYamlExample(ACCESS_SECTION) + OTHER_PERMISSIONS);
-        assertThat(monitored.runDoctor(JOBS_WITH_AUTH)).contains("no common error found");
+        monitored.cli().applyRules(RULES + "access:\n  - {user: prometheus, may: scrape}\n" + OTHER_PERMISSIONS);
+        assertThat(monitored.runDoctor(ScrapeJobs.WITH_AUTH)).contains("no common error found");
         monitored.assertAlertsAndPanels(secured, PASSWORD);
         assertThat(dashboard.queryValue(secured, "Last backup age"))
                 .as("after a restart of the node that sent it")
@@ -285,8 +280,8 @@ class MonitoringTest {
          * Starts Prometheus with a scrape configuration from the monitoring guide. Node n1 stands in for the load
          * balancer.
          */
-        Prometheus startPrometheus(int exampleIndex) throws Exception {
-            String name = "prometheus-" + exampleIndex;
+        Prometheus startPrometheus(ScrapeJobs jobs) throws Exception {
+            String name = "prometheus-" + jobs;
             Path directory = run.directory(name);
             Files.writeString(
                     directory.resolve("alerts.yml"),
@@ -300,9 +295,9 @@ class MonitoringTest {
                             .withSpeedup(30)
                             .text());
             Path password = Files.writeString(directory.resolve("password"), PASSWORD + "\n");
-            String text = readYamlExample(exampleIndex)
+            String text = jobs.read()
                     .replace("/etc/prometheus/quorumgate.password", password.toString())
-                    .replace("balancer:9091", cluster.node("n1").address().http());
+                    .replace("gateway:9091", cluster.node("n1").address().http());
             for (int i = 1; i <= 3; i++) {
                 text = text.replace(
                         "host" + i + ":9091", cluster.node("n" + i).address().http());
@@ -315,8 +310,8 @@ class MonitoringTest {
         }
 
         /** Runs {@code doctor} on the configuration of a previously started Prometheus, and returns the JSON report. */
-        String runDoctor(int exampleIndex) throws Exception {
-            Path file = run.directory("prometheus-" + exampleIndex).resolve("prometheus.yml");
+        String runDoctor(ScrapeJobs jobs) throws Exception {
+            Path file = run.directory("prometheus-" + jobs).resolve("prometheus.yml");
             return cli.run("doctor", "--scrape-config=" + file, "--output=json").out();
         }
 
@@ -445,13 +440,21 @@ class MonitoringTest {
         }
     }
 
-    private static String readYamlExample(int position) throws IOException {
-        return Pattern.compile("(?s)```yaml\\n(.*?)```")
-                .matcher(Files.readString(DOCS.resolve("operating/monitoring.md")))
-                .results()
-                .map(block -> block.group(1))
-                .toList()
-                .get(position);
+    /** The guide's scrape jobs, without the settings that the guide says to omit for an unsecured cluster. */
+    private enum ScrapeJobs {
+        WITH_AUTH("scheme|tls_config"),
+        WITHOUT_AUTH("scheme|tls_config|basic_auth");
+
+        private final String omittedKeys;
+
+        ScrapeJobs(String omittedKeys) {
+            this.omittedKeys = omittedKeys;
+        }
+
+        String read() throws IOException {
+            return Guide.readCodeBlock("operating/monitoring.md", "Scrape jobs", "yaml")
+                    .replaceAll(" +(" + omittedKeys + "): .*\n", "");
+        }
     }
 
     private static Set<String> referencedMetricNames() throws IOException {

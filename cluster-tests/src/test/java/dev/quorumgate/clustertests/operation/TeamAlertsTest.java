@@ -143,7 +143,7 @@ class TeamAlertsTest {
             curl(gateway.url() + "/ping/job/" + ping);
         }
         cluster.cli().applyRules("access: [{user: '*', match: '{team=\"payments\"}', may: scrape}]");
-        String advice = Files.readString(Build.root().resolve("docs/alerts.md"))
+        String advice = Files.readString(Build.root().resolve("docs/reference/prometheus.md"))
                 .split("Copy three rules", 2)[1]
                 .split("\n", 2)[0];
         Map<String, List<Map<String, List<Map<String, Object>>>>> alerts = new Yaml().load(alertRulesWithShortDelays());

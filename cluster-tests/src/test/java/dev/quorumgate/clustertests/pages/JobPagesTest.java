@@ -66,7 +66,10 @@ class JobPagesTest {
         assertThat(browser.text(".refused")).containsSubsequence("127.0.0.1:", "n3", "backup_bytes 1,5", "n2");
         browser.click("nav a[href=docs]");
         browser.click(".manual a[href$='jobs.md']");
-        browser.awaitText(".manual", "it has missed a run");
+        browser.awaitText(".documentation nav [aria-current]", "Monitor jobs");
+        browser.awaitScriptReady();
+        browser.click(".manual [data-copy]");
+        browser.awaitText("#toast", "Copied.");
         assertThat(browser.consoleMessages()).isEmpty();
     }
 

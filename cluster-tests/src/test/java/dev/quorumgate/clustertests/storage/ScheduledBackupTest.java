@@ -110,7 +110,7 @@ class ScheduledBackupTest {
 
     /** Runs the manual's backup upload script, with a directory in place of the S3 bucket. */
     private static Shell.Result runUploadScript(ClusterNode node, Path bucket) throws Exception {
-        String script = Files.readString(Build.root().resolve("docs/operating/backups.md"))
+        String script = Files.readString(Build.root().resolve("docs/reference/backups.md"))
                 .split("```bash\n", 2)[1]
                 .split("```", 2)[0]
                 .replace("s3://my-bucket/quorumgate", bucket.toString());

@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Parses and validates the YAML rules document, which {@code docs/rules.md} describes. */
+/** Parses and validates the YAML rules document, which {@code docs/reference/rules.md} describes. */
 public final class RulesParser {
     private static final int BYTES_MAX = 64 << 10;
     private static final int ENTRIES_MAX = 200;

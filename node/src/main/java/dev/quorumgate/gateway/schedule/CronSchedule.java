@@ -13,7 +13,7 @@ import java.util.List;
 /**
  * A cron expression in a time zone. Schedulers handle daylight saving time transitions differently, so no run is
  * expected at a skipped local time, and a run at either occurrence of a repeated local time counts. See
- * {@code docs/schedules.md}.
+ * {@code docs/reference/job-states.md}.
  */
 public record CronSchedule(Cron cron, ZoneId zone) implements Schedule {
     public static final Duration DEFAULT_GRACE = Duration.ofHours(1);

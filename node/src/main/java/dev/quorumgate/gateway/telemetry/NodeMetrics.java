@@ -210,7 +210,7 @@ public final class NodeMetrics {
                 current -> current.byName().size());
         registerGauge(
                 "quorumgate_store_withheld_families",
-                "Stored metric families that are omitted from scrapes because they conflict with earlier ones. Only caused by pushes without the consistency check, or from before log format 8.",
+                "Stored metric families that are omitted from scrapes because they conflict with earlier ones. Caused by pushes without the consistency check.",
                 view,
                 StateView::withheldCount);
         registerGauge(

@@ -37,13 +37,17 @@ final class PageResponse {
     private PageResponse() {}
 
     static void send(Context ctx, int status, byte[] html) throws IOException {
+        send(ctx, status, "text/html; charset=utf-8", html);
+    }
+
+    static void send(Context ctx, int status, String contentType, byte[] body) throws IOException {
         HttpServletResponse response = ctx.res();
         DEFAULT_HEADERS.forEach((name, value) -> {
             if (!response.containsHeader(name)) {
                 response.setHeader(name, value);
             }
         });
-        sendCompressed(ctx, status, "text/html; charset=utf-8", html);
+        sendCompressed(ctx, status, contentType, body);
     }
 
     /** Sends a response body, gzip-compressed if it is large enough and the client accepts gzip. */

@@ -12,6 +12,7 @@ import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.http.json.GroupsV2;
 import dev.quorumgate.http.pages.view.ClusterPage;
+import dev.quorumgate.http.pages.view.ManualFile;
 import dev.quorumgate.http.pages.view.ManualPage;
 import dev.quorumgate.http.pages.view.PageLayout;
 import dev.quorumgate.http.pages.view.PageRenderer;
@@ -193,12 +194,16 @@ public final class PageRoutes {
     }
 
     public void serveManualPage(Context ctx) {
-        String name = ListPages.readParameter(ctx, "page", ManualPage.INDEX_PATH);
+        String path = ListPages.readParameter(ctx, "page", ManualFile.INDEX_PATH);
         loadAndRender(ctx, loaded -> {
             PageLayout layout = loader.buildLayout(ctx, PageLayout.Tab.DOCS, loaded);
-            Optional<ManualPage> page = ManualPage.of(name);
-            if (page.isPresent()) {
-                PageResponse.send(ctx, 200, PageRenderer.renderManual(layout, page.get()));
+            Optional<ManualFile> file = ManualFile.findCurrentOrMoved(path);
+            if (file.isPresent() && file.get().isPage()) {
+                PageResponse.send(ctx, 200, PageRenderer.renderManual(layout, ManualPage.render(file.get())));
+            } else if (file.isPresent()) {
+                ctx.header(
+                        "Content-Disposition", "inline; filename=" + file.get().name());
+                PageResponse.send(ctx, 200, file.get().contentType(), file.get().read());
             } else {
                 PageResponse.send(
                         ctx,

@@ -1,8 +1,8 @@
 package dev.quorumgate.metrics.format;
 
 /**
- * Thrown if a push body is malformed. Nothing reaches the Raft log, and no failure is recorded for the group. This is
- * an expected outcome rather than a bug, so the exception has no stack trace.
+ * Thrown if a push body is malformed. This is an expected outcome rather than a bug, so the exception has no stack
+ * trace.
  */
 public final class MalformedPushException extends Exception {
     private static final long serialVersionUID = 1L;

@@ -21,7 +21,7 @@ import java.util.OptionalLong;
  * executors collect their changes in the {@link EntryContext}.
  *
  * <p>Pushes and deletions have the same effects as in the Pushgateway, except as described in
- * {@code docs/differences.md}.
+ * {@code docs/reference/differences.md}.
  */
 public final class CommandExecutor {
     private static final long COMMAND_STEPS = 20;

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks, for each row of the sizing table in {@code docs/performance.md}, that all budgets and the recommended number
+ * Checks, for each row of the sizing table in {@code docs/reference/sizing.md}, that all budgets and the recommended number
  * of groups fit in the heap together.
  */
 class HeapBudgetsTest {
@@ -25,7 +25,7 @@ class HeapBudgetsTest {
     private static final long GROUP_BYTES = 1100;
 
     static List<String> sizingTableRows() throws IOException {
-        try (Stream<String> lines = Files.lines(Path.of("../docs/performance.md"))) {
+        try (Stream<String> lines = Files.lines(Path.of("../docs/reference/sizing.md"))) {
             return lines.dropWhile(line -> !line.startsWith("| Memory limit "))
                     .skip(2)
                     .takeWhile(line -> line.startsWith("|"))

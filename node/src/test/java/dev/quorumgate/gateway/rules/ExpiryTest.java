@@ -65,10 +65,24 @@ class ExpiryTest {
         OLD_BACKUP
     }
 
+    @Test
+    void clientChoosesTtlWithGroupingLabel() throws IOException {
+        apply(TestRules.set(TestRules.readManualExample("rules.md", "Let clients choose a TTL")));
+        List<String> values = List.of("1h", "7d", "5m");
+        values.forEach(ttl -> push(TestPushes.key("etl", "ttl", ttl)));
+
+        runExpirerFor(Duration.ofMinutes(61));
+
+        assertThat(values)
+                .filteredOn(ttl ->
+                        view.family(TestPushes.key("etl", "ttl", ttl), "m").isPresent())
+                .containsExactly("7d", "5m");
+    }
+
     @ParameterizedTest
     @EnumSource
     void ttlIgnoresClockJumpsAndOutages(Event event) throws IOException {
-        apply(TestRules.set(TestRules.readManualExample("rules.md", "Remove the groups of short-lived instances")));
+        apply(TestRules.set(TestRules.readManualExample("rules.md", "Expire old groups (TTL)")));
         push(POD);
         push(BACKUP);
         runExpirerFor(Duration.ofMinutes(30));

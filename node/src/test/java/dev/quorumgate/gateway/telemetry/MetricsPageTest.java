@@ -35,13 +35,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Goal: {@code docs/metrics.md} matches the metrics that a node exposes.
+ * Goal: {@code docs/reference/metrics.md} matches the metrics that a node exposes.
  *
  * <p>Method: the page's table is compared with a table generated from a node that has data for every metric. After
- * changing a metric, copy {@code node/target/metrics.md} to {@code docs}.
+ * changing a metric, copy {@code node/target/metrics.md} to {@code docs/reference}.
  */
 class MetricsPageTest {
-    private static final Path PAGE = Path.of("../docs/metrics.md");
+    private static final Path PAGE = Path.of("../docs/reference/metrics.md");
     private static final Path GENERATED = Path.of("target/metrics.md");
     private static final Path SOURCES = Path.of("src/main/java/dev/quorumgate/gateway/telemetry");
     private static final String HEADER = "| Metric | Type | Labels | Description |\n| --- | --- | --- | --- |\n";
@@ -58,7 +58,7 @@ class MetricsPageTest {
         generated.append(page, page.indexOf("\n\n", tableStart) + 1, page.length());
         Files.writeString(GENERATED, generated);
 
-        assertThat(page).as("copy node/target/metrics.md to docs/").isEqualTo(generated.toString());
+        assertThat(page).as("copy node/target/metrics.md to docs/reference/").isEqualTo(generated.toString());
     }
 
     /** Guards against gaps in the generated table, which would silently omit a metric that has no data. */

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -584,51 +583,14 @@ class PagesTest extends SharedServer {
     }
 
     @Test
-    void rendersAllLinkedDocumentationPages() throws IOException {
-        List<String> pages = new ArrayList<>(List.of("docs"));
-        for (int i = 0; i < pages.size(); i++) {
-            Reply reply = server.get("/" + pages.get(i));
-            assertThat(reply.status()).as(pages.get(i)).isEqualTo(200);
-            assertThat(reply.text()).contains("<h1 id=").doesNotContain("| --- |", "<img");
-            Pattern.compile("href=\"(docs\\?[^\"#]*)")
-                    .matcher(reply.text())
-                    .results()
-                    .map(link -> link.group(1))
-                    .filter(link -> !pages.contains(link))
-                    .forEach(pages::add);
-        }
+    void showsHistogramWithInfiniteCount() throws IOException {
+        assertThat(server.put(
+                                "/metrics/job/a",
+                                "# TYPE h histogram\nh_bucket{le=\"1\"} 1\nh_bucket{le=\"+Inf\"} +Inf\nh_sum 1\nh_count +Inf\n")
+                        .status())
+                .isEqualTo(200);
 
-        assertThat(pages)
-                .contains(
-                        "docs?page=docs/jobs.md",
-                        "docs?page=docs/pushing.md",
-                        "docs?page=docs/metrics.md",
-                        "docs?page=docs/runbooks/QuorumgateJobOverdue.md",
-                        "docs?page=docs/internals/raft.md");
-        assertThat(server.get("/docs").text())
-                .containsSubsequence(">Start<", ">Use<", ">Operate<", ">Reference<", ">Develop<");
-        assertThat(server.get("/docs?page=../openapi.json").status()).isEqualTo(404);
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @CsvSource(delimiter = '|', textBlock = """
-            docker/OPERATING.md                   | operating-quorumgate | docs/cli.md#exit-codes
-            docker/runbooks/README.md             | runbooks             | docs/runbooks/QuorumgateNoLeader.md
-            docker/runbooks/QuorumgateRestarts.md | quorumgaterestarts   | docs/performance.md#sizing
-            docker/README.md                      | deployment-files     | docs/operating.md
-            """)
-    void servesDocumentationAtLegacyUrls(String page, String heading, String link) throws IOException {
-        Reply reply = server.get("/docs?page=" + page);
-
-        assertThat(reply.status()).isEqualTo(200);
-        assertThat(reply.text()).contains("<h1 id=\"" + heading + "\"", "href=\"docs?page=" + link + "\"");
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @CsvSource({"docker/runbooks/Unknown.md", "docker/runbooks/", "docker/runbooks/../jobs.md", "docker/OPERATING.md.md"
-    })
-    void returns404ForUnknownLegacyDocumentationUrls(String page) throws IOException {
-        assertThat(server.get("/docs?page=" + page).status()).isEqualTo(404);
+        assertThat(server.get("/group?job=a").status()).isEqualTo(200);
     }
 
     @Test

@@ -103,8 +103,8 @@ class AggregationTest extends SharedServer {
     @ParameterizedTest
     @CsvSource({"prom-aggregation-gateway, other 2;queued_items 2", "Gravel Gateway, other 1;queued_items 2"})
     void documentedRulesEmulateOtherGateways(String gateway, String total) throws IOException {
-        server.applyRules(
-                TestRules.readManualExample("aggregation.md", gateway).replaceAll("\\b(web|queue)\\b", "functions"));
+        server.applyRules(TestRules.readManualExample("reference/aggregation.md", gateway)
+                .replaceAll("\\b(web|queue)\\b", "functions"));
         push("other 1;queued_items 1");
         push("other 1;queued_items 1");
 

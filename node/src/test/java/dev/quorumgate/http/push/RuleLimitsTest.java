@@ -44,7 +44,7 @@ class RuleLimitsTest extends SharedServer {
 
     @Test
     void documentedAccessRuleForbidsAnonymousDeletes() throws IOException {
-        server.applyRules(TestRules.readManualExample("rules.md", "Forbid deletions over HTTP"));
+        server.applyRules(TestRules.readManualExample("reference/rules.md", "Forbid deletions over HTTP"));
 
         assertThat(server.put("/metrics/job/a", "m 1\n").status()).isEqualTo(200);
         assertThat(server.delete("/metrics/job/a").status()).isEqualTo(403);

@@ -30,7 +30,7 @@ import org.xerial.snappy.SnappyFramedOutputStream;
 
 /**
  * Tests decompression and format detection of push bodies. The expected behavior was measured on Pushgateway 1.11.2;
- * {@code docs/differences.md} lists the exceptions.
+ * {@code docs/reference/differences.md} lists the exceptions.
  */
 class PushBodyTest {
     private static final int BYTES_MAX = 100_000;

@@ -106,12 +106,15 @@ public final class Kubernetes {
         return result.output().strip();
     }
 
-    /** Returns the commands of a section of {@code docs/kubernetes.md}. */
+    /** Returns the commands of a section of the Kubernetes pages. */
     public static List<String> guideCommands(String section) {
-        return Guide.read(Build.root().resolve("docs/kubernetes.md")).commands(section);
+        return Guide.read(
+                        Build.root().resolve("docs/kubernetes.md"),
+                        Build.root().resolve("docs/reference/kubernetes.md"))
+                .commands(section);
     }
 
-    /** Runs all commands in a section of {@code docs/kubernetes.md}, and logs their output, which the guide quotes. */
+    /** Runs all commands in a section of the Kubernetes pages, and logs their output, which the guide quotes. */
     public void runGuideSection(String section) throws IOException, InterruptedException {
         for (String line : guideCommands(section)) {
             run.logNote(run(line));

@@ -1,48 +1,30 @@
 package dev.quorumgate.http.pages.view;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
-import java.net.URL;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.commonmark.Extension;
 import org.commonmark.ext.gfm.tables.TablesExtension;
 import org.commonmark.ext.heading.anchor.HeadingAnchorExtension;
 import org.commonmark.node.AbstractVisitor;
+import org.commonmark.node.Heading;
 import org.commonmark.node.Image;
 import org.commonmark.node.Link;
 import org.commonmark.node.Node;
+import org.commonmark.node.Text;
 import org.commonmark.parser.Parser;
 import org.commonmark.renderer.html.HtmlRenderer;
 
-/** A page of the bundled manual, rendered from Markdown to HTML. */
-public record ManualPage(String html) {
-    public static final String INDEX_PATH = "docs/README.md";
-
-    /**
-     * Matches the repository path of a Markdown file. The pattern prevents path traversal out of the resource
-     * directory.
-     */
-    private static final Pattern VALID_PATH = Pattern.compile("([\\w-]+/){0,2}[\\w-]+\\.md");
-
-    /**
-     * Maps the documentation paths of earlier releases to the current paths, because installed alert rules still link
-     * to the old paths.
-     */
-    private static final Map<String, String> MOVED_PATHS = Map.of(
-            "docker/OPERATING.md",
-            "docs/operating.md",
-            "docker/runbooks/",
-            "docs/runbooks/",
-            "docs/pushgateway.md",
-            "docs/differences.md",
-            "docs/simulation.md",
-            "docs/schedules.md");
-
+/**
+ * A page of the bundled manual, rendered from Markdown to HTML.
+ *
+ * @param navigation the headings and links of the manual's index
+ */
+public record ManualPage(String title, String html, List<Section> navigation) {
     private static final List<Extension> EXTENSIONS =
             List.of(TablesExtension.create(), HeadingAnchorExtension.create());
     private static final Parser PARSER = Parser.builder().extensions(EXTENSIONS).build();
@@ -51,61 +33,90 @@ public record ManualPage(String html) {
             .attributeProviderFactory(context -> ManualPage::adjustHtmlAttributes)
             .build();
 
-    /** Renders the page with the given current or former repository path. Returns empty if the page is not bundled. */
-    public static Optional<ManualPage> of(String path) throws IOException {
-        String name = resolveMovedPath(path);
-        Optional<URL> file = findResource(name);
-        if (file.isEmpty()) {
-            return Optional.empty();
-        }
-        try (InputStream in = file.get().openStream()) {
-            Node document = PARSER.parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-            document.accept(new AbstractVisitor() {
-                @Override
-                public void visit(Link link) {
-                    link.setDestination(rewriteLink(URI.create(name), link.getDestination()));
-                }
+    /** The markup that the page script expects after a code block, as in {@code copyable.jte}. */
+    private static final String COPY_BUTTON =
+            "<button type=\"button\" class=\"quiet\" data-script hidden data-copy>Copy</button>";
 
-                @Override
-                public void visit(Image image) {
-                    image.unlink(); // images are not bundled
-                }
-            });
-            return Optional.of(new ManualPage(RENDERER.render(document)));
-        }
+    /** A heading of the index, with the pages listed below it. */
+    public record Section(String title, List<Entry> entries) {}
+
+    /** A page in the navigation. */
+    public record Entry(String title, String href, boolean isCurrent) {}
+
+    public static ManualPage render(ManualFile file) throws IOException {
+        Node document = parse(file);
+        // The renderer escapes text, so only real tags match.
+        String html = RENDERER.render(document)
+                .replace("<pre ", "<div class=\"copyable\"><pre ")
+                .replace("</pre>", "</pre>" + COPY_BUTTON + "</div>");
+        return new ManualPage(textOf(document.getFirstChild()), html, readNavigation(file));
     }
 
-    private static String resolveMovedPath(String path) {
-        return MOVED_PATHS.entrySet().stream()
-                .filter(move -> path.startsWith(move.getKey()))
-                .map(move -> move.getValue() + path.substring(move.getKey().length()))
-                .findFirst()
-                .orElse(path)
-                .replace("QuorumgateGroupOld", "QuorumgateJobOverdue")
-                .replace("QuorumgateGroupFails", "QuorumgateJobFailing");
+    /** Parses a page, and converts its links to web UI URLs. A link to a file that is not bundled becomes text. */
+    private static Node parse(ManualFile file) throws IOException {
+        Node document = PARSER.parse(new String(file.read(), StandardCharsets.UTF_8));
+        document.accept(new AbstractVisitor() {
+            @Override
+            public void visit(Link link) {
+                resolve(file, link.getDestination()).ifPresentOrElse(link::setDestination, () -> unwrap(link));
+            }
+
+            @Override
+            public void visit(Image image) {
+                resolve(file, image.getDestination()).ifPresentOrElse(image::setDestination, image::unlink);
+            }
+        });
+        return document;
     }
 
-    private static Optional<URL> findResource(String name) {
-        return VALID_PATH.matcher(name).matches()
-                ? Optional.ofNullable(ManualPage.class.getResource("/page/" + name))
-                : Optional.empty();
-    }
-
-    /**
-     * Converts a Markdown link target to a web UI URL. Returns an empty string if the target is a repository file that
-     * is not bundled.
-     */
-    private static String rewriteLink(URI page, String link) {
-        URI target = page.resolve(link);
+    private static Optional<String> resolve(ManualFile page, String link) {
+        URI target = URI.create(page.path()).resolve(link);
         if (target.isAbsolute()) {
-            return link;
+            return Optional.of(link);
         }
         String fragment = target.getFragment() == null ? "" : "#" + target.getFragment();
-        return findResource(target.getPath()).isPresent() ? "docs?page=" + target.getPath() + fragment : "";
+        return ManualFile.find(target.getPath()).map(file -> file.href() + fragment);
+    }
+
+    private static void unwrap(Node node) {
+        while (node.getFirstChild() != null) {
+            node.insertBefore(node.getFirstChild());
+        }
+        node.unlink();
+    }
+
+    private static List<Section> readNavigation(ManualFile current) throws IOException {
+        List<Section> sections = new ArrayList<>();
+        parse(ManualFile.find(ManualFile.INDEX_PATH).orElseThrow()).accept(new AbstractVisitor() {
+            @Override
+            public void visit(Heading heading) {
+                sections.add(new Section(textOf(heading), new ArrayList<>()));
+            }
+
+            @Override
+            public void visit(Link link) {
+                String href = link.getDestination();
+                sections.get(sections.size() - 1)
+                        .entries()
+                        .add(new Entry(textOf(link), href, href.equals(current.href())));
+            }
+        });
+        sections.removeIf(section -> section.entries().isEmpty());
+        return sections;
+    }
+
+    private static String textOf(Node node) {
+        StringBuilder content = new StringBuilder();
+        node.accept(new AbstractVisitor() {
+            @Override
+            public void visit(Text text) {
+                content.append(text.getLiteral());
+            }
+        });
+        return content.toString();
     }
 
     private static void adjustHtmlAttributes(Node node, String tag, Map<String, String> attributes) {
-        attributes.remove("href", "");
         if (tag.equals("pre") || tag.equals("table")) {
             attributes.put("tabindex", "0"); // allows scrolling with the keyboard
         }

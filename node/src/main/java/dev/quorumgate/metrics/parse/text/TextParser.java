@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  * Parses a push in Prometheus text format 0.0.4. Time and memory are linear in the body size for any input.
  *
  * <p>{@link CommentLineParser} parses comments, and {@link SeriesParser} parses names and labels.
- * {@code docs/differences.md} lists the differences from the Pushgateway's parser.
+ * {@code docs/reference/differences.md} lists the differences from the Pushgateway's parser.
  */
 public final class TextParser {
     private final TextScanner scanner;

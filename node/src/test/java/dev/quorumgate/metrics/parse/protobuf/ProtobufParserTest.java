@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests the parsing of delimited protobuf pushes. The expected behavior was measured on Pushgateway 1.11.2;
- * {@code docs/differences.md} lists the exceptions.
+ * {@code docs/reference/differences.md} lists the exceptions.
  */
 public class ProtobufParserTest {
     private static final String MALFORMED = "proto: cannot parse invalid wire-format data";
