@@ -1,4 +1,4 @@
-/** The gRPC admin service and its command-line client. See {@code docs/internals/admin.md} for the design. */
+/** The gRPC admin service and its command-line client. */
 @NullMarked
 package dev.quorumgate.admin;
 

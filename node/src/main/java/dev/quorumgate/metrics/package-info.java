@@ -1,6 +1,6 @@
 /**
  * Metric families, and the formats in which clients push them and Prometheus scrapes them. This package does not depend
- * on the stored state. See {@code docs/internals/formats.md} for the design.
+ * on the stored state.
  */
 @NullMarked
 package dev.quorumgate.metrics;

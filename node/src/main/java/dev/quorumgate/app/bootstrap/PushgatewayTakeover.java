@@ -21,8 +21,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Imports a Pushgateway persistence file at a node's first startup. Each group is replicated as an imported push, so
- * the files of several members are merged, and an interrupted takeover can be retried.
+ * Imports a Pushgateway persistence file ({@code --persistence.file}) at a node's first startup. Each group is
+ * replicated as an imported push, so the files of several members are merged.
+ *
+ * <p>The takeover therefore needs no log format of its own, and a member that replaces a lost disk does not resurrect
+ * deleted groups.
+ *
+ * <ul>
+ *   <li>The file is read twice, one group at a time. The first pass detects corruption before anything is stored.
+ *   <li>An interrupted takeover is repeated at the next startup ({@code TakeoverMarkerFile}).
+ *   <li>{@code TakeoverGate} holds pushes and scrapes during the takeover, because clients do not check readiness.
+ * </ul>
  */
 public final class PushgatewayTakeover {
     private static final Logger logger = LoggerFactory.getLogger(PushgatewayTakeover.class);

@@ -17,6 +17,9 @@ import java.util.stream.Stream;
  * Rejects cross-site requests (CSRF), to which a browser attaches the user's password. Browsers send a preflight before
  * a cross-site DELETE or PUT, which this node allows only for pushes (see {@link Cors}), but they send a POST without a
  * preflight. Non-browser clients are unaffected, because they do not send the checked headers.
+ *
+ * <p>The check is based on {@code Sec-Fetch-Site}, falling back to {@code Origin}. Protection against DNS rebinding
+ * requires authentication. See {@code docs/reference/security.md#pushes-from-web-pages}.
  */
 public final class CsrfCheck {
     private static final String SEC_FETCH_SITE = "Sec-Fetch-Site";

@@ -40,6 +40,9 @@ import java.util.Set;
 /**
  * A cursor that corrects every cluster timestamp in a store's records with a {@link TimeRewind}, for
  * {@code backup rewind}. Not thread-safe.
+ *
+ * <p>The command also recomputes the state hash. This class needs explicit code for a timestamp inside a byte string.
+ * {@code BackupRewindTest} compares the result with a replay of the same log at the correct time.
  */
 public final class RewoundRecords implements RecordCursor {
     private static final Set<String> EXPIRY_CLOCK_FIELDS = Set.of("renewed_nanos", "clock_start_nanos", "clock_nanos");

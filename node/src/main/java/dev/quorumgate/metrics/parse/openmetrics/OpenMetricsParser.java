@@ -11,11 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalInt;
 
-/**
- * Parses a push in the OpenMetrics 1.0 text format. Time and memory are linear in the body size for any input.
- *
- * <p>{@code docs/internals/formats.md} lists the deviations from the specification, and how families are stored.
- */
+/** Parses a push in the OpenMetrics 1.0 text format. Time and memory are linear in the body size for any input. */
 public final class OpenMetricsParser {
     private static final byte[] EOF = "# EOF".getBytes(StandardCharsets.US_ASCII);
 
