@@ -18,4 +18,9 @@ public final class SampleValueFormat {
     public static String formatCount(double floatCount, long count) {
         return floatCount > 0 ? format(floatCount) : Long.toUnsignedString(count);
     }
+
+    /** Parses a value or count that this class has formatted. */
+    public static double parse(String text) {
+        return Double.parseDouble(text.replace("Inf", "Infinity"));
+    }
 }

@@ -18,7 +18,7 @@ record Bucket(double lower, double upper, double count) {
         if (NativeBucketRows.isNative(histogram)) {
             NativeBucketRows.forEach(
                     histogram,
-                    row -> action.accept(new Bucket(row.lower(), row.upper(), Double.parseDouble(row.count()))));
+                    row -> action.accept(new Bucket(row.lower(), row.upper(), SampleValueFormat.parse(row.count()))));
         } else {
             forEachClassic(histogram, action);
         }
@@ -47,7 +47,7 @@ record Bucket(double lower, double upper, double count) {
      * unsigned {@code count}.
      */
     static double countAsDouble(double floatCount, long count) {
-        return Double.parseDouble(SampleValueFormat.formatCount(floatCount, count));
+        return SampleValueFormat.parse(SampleValueFormat.formatCount(floatCount, count));
     }
 
     String formatBounds() {
