@@ -1,5 +1,5 @@
 @import dev.quorumgate.http.pages.view.PageLayout
-@import dev.quorumgate.http.pages.view.ManualPage
+@import dev.quorumgate.http.pages.manual.ManualPage
 @param PageLayout frame
 @param ManualPage page
 <%-- The text is a part of the program, and nothing in it comes from users. --%>

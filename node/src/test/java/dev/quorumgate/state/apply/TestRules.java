@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Pattern;
 
 /** Builds test commands from rules in YAML and from metrics in the text format. */
 public final class TestRules {
@@ -28,7 +29,7 @@ public final class TestRules {
     /** Returns the first YAML block after a heading of the manual. */
     public static String readManualExample(String page, String heading) throws IOException {
         return Files.readString(Path.of("../docs", page))
-                .split("# " + heading + "\n", 2)[1]
+                .split("# " + Pattern.quote(heading) + "\n", 2)[1]
                 .split("```(yaml)?\n", 3)[1];
     }
 

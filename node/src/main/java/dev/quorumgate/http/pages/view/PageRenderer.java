@@ -1,5 +1,6 @@
 package dev.quorumgate.http.pages.view;
 
+import dev.quorumgate.http.pages.manual.ManualPage;
 import dev.quorumgate.http.pages.templates.JteclusterGenerated;
 import dev.quorumgate.http.pages.templates.JtefailureGenerated;
 import dev.quorumgate.http.pages.templates.JtegroupGenerated;

@@ -1,4 +1,4 @@
-package dev.quorumgate.http.pages.view;
+package dev.quorumgate.http.pages.manual;
 
 import java.io.IOException;
 import java.net.URI;
