@@ -1,5 +1,5 @@
 /**
- * Handles web UI requests. The {@code view} subpackage builds and renders the page content.
+ * Handles web UI requests. The {@code view} and {@code manual} subpackages build the page content.
  *
  * <p>{@code PageRoutes} and {@code ListPages} get their data from the same code as {@code /api/v2}.
  * {@code PageDataLoader} and {@code MemberReportCollector} handle a loss of quorum, {@code PageResponse} computes the
