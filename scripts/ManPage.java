@@ -67,7 +67,7 @@ final class ManPage {
 
     private void write() {
         out.print(HEAD);
-        List<CommandLine> verbs = leaves(Cli.tree());
+        List<CommandLine> verbs = leaves(Cli.buildCommandTree());
         Map<String, Long> uses = verbs.stream()
                 .flatMap(verb -> verb.getCommandSpec().options().stream())
                 .collect(Collectors.groupingBy(ManPage::text, HashMap::new, Collectors.counting()));
@@ -92,7 +92,7 @@ final class ManPage {
         common.forEach(out::print);
         out.println(".SH NODE FLAGS");
         out.println("Each flag is shown with its default value and its environment variable.");
-        FlagHelp.text().lines().forEach(this::flagOfNode);
+        FlagHelp.render().lines().forEach(this::flagOfNode);
         out.println(".SH EXIT STATUS");
         out.println("0 on success. The operator's guide lists the other codes.");
         out.print(FILES);

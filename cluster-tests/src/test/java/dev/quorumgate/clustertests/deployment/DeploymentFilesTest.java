@@ -64,6 +64,21 @@ class DeploymentFilesTest {
         }
     }
 
+    /** Maven does not compile the generator, so a rename could otherwise break the Debian package unnoticed. */
+    @Test
+    void manPageListsCommandsAndFlags() throws Exception {
+        String page = Shell.runChecked(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                Build.nodeClassPath(),
+                Build.root().resolve("scripts/ManPage.java").toString(),
+                Build.version(),
+                "2027-01-01"));
+
+        assertThat(page).contains("member add", "storage.path");
+    }
+
     @Test
     void environmentVariablesMatchExistingFlags() throws Exception {
         Build.publishNodeJar();
