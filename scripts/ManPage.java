@@ -48,8 +48,8 @@ final class ManPage {
             /var/lib/quorumgate
             The service's data directory.
             .TP
-            /usr/share/doc/quorumgate/docs/operating.md
-            The operator's guide.
+            /usr/share/doc/quorumgate/docs/README.md
+            The manual.
             """;
 
     private final PrintStream out;
@@ -94,7 +94,7 @@ final class ManPage {
         out.println("Each flag is shown with its default value and its environment variable.");
         FlagHelp.render().lines().forEach(this::flagOfNode);
         out.println(".SH EXIT STATUS");
-        out.println("0 on success. The operator's guide lists the other codes.");
+        out.println("0 on success. The manual's reference/cli.md lists the other codes.");
         out.print(FILES);
     }
 

@@ -19,7 +19,7 @@
 @if(page.primaryCheck().isPresent())
 !{var check = page.primaryCheck().get().check();}
 <div class="notice verdict ${(page.selectedCheck().isPresent() ? check.state() : job.state()).lowerCaseName()}" data-key="verdict">
-<p>@if(page.hasMultipleChecks() && (page.selectedCheck().isPresent() || page.primaryCheck().get().hasProblem()))<strong>${page.primaryCheck().get().title()}:</strong> @endif${page.selectedCheck().isPresent() ? check.explanation() : job.explanation()} <a href="docs?page=docs/jobs.md#states">About states</a></p>
+<p>@if(page.hasMultipleChecks() && (page.selectedCheck().isPresent() || page.primaryCheck().get().hasProblem()))<strong>${page.primaryCheck().get().title()}:</strong> @endif${page.selectedCheck().isPresent() ? check.explanation() : job.explanation()} <a href="docs?page=docs/reference/job-states.md">About states</a></p>
 @if(check.failure().isPresent())
 <p>@template.cause(frame = frame, fault = check.failure().get(), known = check.checkKey().labels())</p>
 @if(!check.failure().get().output().isEmpty())

@@ -26,6 +26,6 @@
 @template.jobtable(frame = frame, rows = page.rows(), page = page)
 @template.paging(paging = page.paging(), address = page.pagingBaseUrl())
 @endif
-<p class="note">Each bar is one run: green if it succeeded, red with a cross if it failed, and empty if it was missed. Taller bars are longer runs. The latest run is on the right. “Learned” means that no schedule is set, and a run is overdue based on the job's usual interval. <a href="docs?page=docs/jobs.md#states">More about states</a></p>
+<p class="note">Each bar is one run: green if it succeeded, red with a cross if it failed, and empty if it was missed. Taller bars are longer runs. The latest run is on the right. “Learned” means that no schedule is set, and a run is overdue based on the job's usual interval. <a href="docs?page=docs/reference/job-states.md">More about states</a></p>
 @endif
 `)

@@ -46,7 +46,7 @@ class GuideTest {
     private static final List<String> IN_SERVICE_TEST = List.of(
             "If a node waits",
             "Two load balancers",
-            "Change settings",
+            "Port, heap size and other settings",
             "Without the Debian package",
             "Upgrading",
             "Replace a member",

@@ -313,7 +313,7 @@ class SystemdServiceTest {
         Machines machines = Machines.create(run);
         machines.upload(DebianPackage.ofThisBuild(), "host1");
         machines.runChecked("host1", PLAIN_INSTALLATION);
-        String change = new Procedure(machines, SETTINGS, "Change settings").takeCommand();
+        String change = new Procedure(machines, SETTINGS, "Port, heap size and other settings").takeCommand();
         String pid = machines.runChecked("host1", "systemctl show -P MainPID quorumgate");
 
         machines.runChecked(
@@ -401,7 +401,7 @@ class SystemdServiceTest {
                 "host1",
                 "sudo apt install prometheus-pushgateway && curl -sSf --retry 9 --retry-connrefused localhost:9091/-/ready"
                         + " && sudo QUORUMGATE_START=no apt install ./quorumgate_*.deb");
-        String change = new Procedure(machines, SETTINGS, "Change settings").takeCommand();
+        String change = new Procedure(machines, SETTINGS, "Port, heap size and other settings").takeCommand();
         String check = "sudo quorumgate serve --check=config";
         assertThat(machines.runChecked("host1", check))
                 .as("before a migration")
@@ -434,7 +434,7 @@ class SystemdServiceTest {
      * unwritable backup path.
      */
     private static void assertRejectsInvalidSettings(Machines machines) throws Exception {
-        String change = new Procedure(machines, SETTINGS, "Change settings").takeCommand();
+        String change = new Procedure(machines, SETTINGS, "Port, heap size and other settings").takeCommand();
         String pid = machines.runChecked(
                 "host1",
                 "systemctl show -p MainPID quorumgate; sudo cp -a /etc/quorumgate /etc/default/quorumgate --parents .");

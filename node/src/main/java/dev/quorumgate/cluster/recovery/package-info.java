@@ -3,7 +3,7 @@
  * Start at {@link dev.quorumgate.cluster.recovery.BackupRestorer}.
  *
  * <p>{@code BackupRestorer} creates a data directory from a backup file. {@code Recovery} creates a new cluster from
- * the directories that survive a loss of quorum. Neither edits a Ratis log. {@code docs/operating/recovery.md}
+ * the directories that survive a loss of quorum. Neither edits a Ratis log. {@code docs/reference/recovery.md}
  * describes the procedures.
  *
  * <h2>Restore</h2>

@@ -29,7 +29,9 @@ class ManualTest extends SharedServer {
 
     @Test
     void everyLinkLeadsToItsFileAndHeading() throws IOException {
-        for (String page : listFiles("docs", "\\.md")) {
+        List<String> pages = new ArrayList<>(List.of("README.md", "docker/README.md"));
+        pages.addAll(listFiles("docs", "\\.md"));
+        for (String page : pages) {
             for (String link : findAll(SERVED_LINK, fetch(page))) {
                 assertLinkWorks(page, link);
             }

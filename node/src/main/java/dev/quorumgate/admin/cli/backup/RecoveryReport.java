@@ -13,7 +13,7 @@ import java.util.List;
 
 /** Formats a recovery plan for the {@code recover} commands. */
 final class RecoveryReport {
-    private static final String MANUAL_REFERENCE = "see 'An entry cannot be applied' in docs/operating/recovery.md";
+    private static final String MANUAL_REFERENCE = "see 'An entry cannot be applied' in docs/reference/recovery.md";
 
     private RecoveryReport() {}
 

@@ -29,6 +29,6 @@ public interface NodeFaults {
     /** Returns recovery advice for a state machine bug, which is likely to affect all members. */
     static String recoveryAdvice(Path storage) {
         return "If this happens on all members, stop them and run: quorumgate recover plan " + storage
-                + "; see 'An entry cannot be applied' in docs/operating/recovery.md";
+                + "; see 'An entry cannot be applied' in docs/reference/recovery.md";
     }
 }

@@ -21,7 +21,7 @@ public final class ManualFile {
             new Move("QuorumgateGroupOld", "QuorumgateJobOverdue"),
             new Move("QuorumgateGroupFails", "QuorumgateJobFailing"),
             new Move("^docs/pushgateway", "docs/differences"),
-            new Move("^docs/simulation", "docs/reference/job-states"),
+            new Move("^docs/(simulation|automatic-grouping)", "docs/reference/job-states"),
             new Move("^docs/older-versions", "docs/CHANGELOG"),
             new Move("^docs/operating/(failures|disk-and-memory)", "docs/runbooks/README"),
             new Move("^docs/operating/members", "docs/reference/members"),

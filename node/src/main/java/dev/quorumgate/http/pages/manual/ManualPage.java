@@ -45,10 +45,10 @@ public record ManualPage(String title, String html, List<Section> navigation) {
 
     public static ManualPage render(ManualFile file) throws IOException {
         Node document = parse(file);
-        // The renderer escapes text, so only real tags match.
+        // The renderer escapes text, so only real tags match. The final newline would run a pasted command at once.
         String html = RENDERER.render(document)
                 .replace("<pre ", "<div class=\"copyable\"><pre ")
-                .replace("</pre>", "</pre>" + COPY_BUTTON + "</div>");
+                .replace("\n</code></pre>", "</code></pre>" + COPY_BUTTON + "</div>");
         return new ManualPage(textOf(document.getFirstChild()), html, readNavigation(file));
     }
 
