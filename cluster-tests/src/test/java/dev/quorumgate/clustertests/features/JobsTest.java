@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 @ClusterTest
 class JobsTest {
+    @Tag("long")
     @Test
     void jobsAndTrashSurviveLeaderCrash(TestRun run) throws Exception {
         TestCluster cluster = SampleJobs.start(run, run.cluster().flags("--web.enable-admin-api"), 300);

@@ -29,6 +29,7 @@ class RulesTest {
               - {user: '*', match: '{job!="payroll"}', may: push}
             """;
 
+    @Tag("long")
     @Test
     void allNodesEnforceRulesAfterLeaderIsKilled(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();

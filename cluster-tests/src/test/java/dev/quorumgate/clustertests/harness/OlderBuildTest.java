@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.opentest4j.TestAbortedException;
@@ -31,6 +32,7 @@ class OlderBuildTest {
     }
 
     /** The second call also verifies that the failed build was not cached. */
+    @Tag("long")
     @Test
     void failedBuildSkipsTestLocallyAndFailsInCi(@TempDir Path repository, @TempDir Path builds) throws Exception {
         String commitNothing = "cd \"$1\" && git init && git -c user.name=test -c user.email=test@example.org"

@@ -54,6 +54,7 @@ class FirstNodeDiskLossTest {
     }
 
     /** One of two voters is not a quorum, so there is no leader to contact the node that lost its disk. */
+    @Tag("long")
     @Test
     void emptyNodeRejectsPushesWhenOldClusterHasNoLeader(TestRun run) throws Exception {
         Node first = Node.createStandalone(run, "n1");

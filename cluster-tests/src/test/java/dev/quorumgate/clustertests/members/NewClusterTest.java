@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 @ClusterTest
 class NewClusterTest {
+    @Tag("long")
     @Test
     void hasAllFeaturesAfterLeaderLoss(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().build();

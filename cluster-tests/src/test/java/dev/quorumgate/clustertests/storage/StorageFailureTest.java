@@ -85,6 +85,7 @@ class StorageFailureTest {
     /**
      * Ratis mistakes an entry with a corrupt length for a partial write, and deletes that entry and all later entries.
      */
+    @Tag("long")
     @Test
     void corruptEntryLengthFailsStartupWithoutTruncatingLog(TestRun run) throws Exception {
         ClusterNode node = startWithPushes(run, 5);
