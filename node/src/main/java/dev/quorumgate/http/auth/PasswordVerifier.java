@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * <p>At most half of the cores check passwords. The cache key is a keyed hash of the user, the stored hash and the
  * password.
  *
- * <p>A client that sends many concurrent guesses can tell from the delay or the 503 that a user exists. Hiding this
+ * <p>A client that sends many concurrent guesses can infer from the delay or the 503 that a user exists. Hiding this
  * would require rejecting that user's legitimate requests with 401.
  */
 final class PasswordVerifier implements AutoCloseable {
