@@ -18,6 +18,7 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.netty.shaded.io.netty.util.internal.logging.InternalLoggerFactory;
 import io.grpc.netty.shaded.io.netty.util.internal.logging.JdkLoggerFactory;
 import io.grpc.stub.ClientCalls;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,6 +44,7 @@ public final class Endpoints implements AutoCloseable {
         System.setProperty("io.grpc.netty.shaded.io.netty.transport.noNative", "true");
     }
 
+    private static final BigInteger PORT_MAX = BigInteger.valueOf(65_535);
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long READINESS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -168,9 +170,11 @@ public final class Endpoints implements AutoCloseable {
         long endNanos = startNanos
                 + Math.min(connectTimeout.toNanos(), remainingNanos() / (addresses.size() + 1) * addresses.size());
         Map<String, ManagedChannel> candidates = new LinkedHashMap<>();
-        for (String address : addresses) {
+        List<String> usable =
+                addresses.stream().filter(Endpoints::isPortInRange).toList();
+        for (String address : usable) {
             candidates.put(address, openChannel(address));
-            boolean isLast = candidates.size() == addresses.size();
+            boolean isLast = candidates.size() == usable.size();
             selectedAddress = awaitFirstConnected(
                     candidates, isLast ? endNanos : Math.min(endNanos, System.nanoTime() + CONNECT_NANOS));
             if (!selectedAddress.isEmpty()) {
@@ -182,10 +186,19 @@ public final class Endpoints implements AutoCloseable {
         }
         long elapsedNanos = System.nanoTime() - startNanos;
         List<CliException> failures = new ArrayList<>();
+        addresses.stream()
+                .filter(address -> !isPortInRange(address))
+                .forEach(address -> failures.add(
+                        new CliException(ExitCode.UNREACHABLE, address + ": the port must be at most " + PORT_MAX)));
         candidates.forEach(
                 (address, candidate) -> failures.add(diagnoseConnectFailure(candidate, address, elapsedNanos)));
         candidates.values().forEach(ManagedChannel::shutdownNow);
         throw combineFailures(failures);
+    }
+
+    /** Checks the port in advance, because gRPC would throw on its resolver thread and never fail the channel. */
+    private static boolean isPortInRange(String address) {
+        return new BigInteger(address.substring(address.lastIndexOf(':') + 1)).compareTo(PORT_MAX) <= 0;
     }
 
     private ManagedChannel openChannel(String address) {
@@ -206,7 +219,7 @@ public final class Endpoints implements AutoCloseable {
             return connected;
         }
         addresses.stream()
-                .filter(address -> !address.equals(selectedAddress))
+                .filter(address -> !address.equals(selectedAddress) && isPortInRange(address))
                 .forEach(address -> others.computeIfAbsent(address, this::openChannel));
         long endNanos = System.nanoTime() + Math.min(READINESS_NANOS, remainingNanos() / 4);
         for (String next = awaitFirstConnected(others, endNanos);
