@@ -277,6 +277,16 @@ class AdminServiceTest {
     }
 
     @Test
+    void topAcceptsLargestUnsignedLimit() {
+        push(List.of(label("job", "small")), "m 1\n", false);
+
+        TopReply top =
+                adminStub().top(TopRequest.newBuilder().setLimit(0xffff_ffff).build());
+
+        assertThat(top.getJobsBySeriesList()).extracting(TopReply.Job::getJob).contains("small");
+    }
+
+    @Test
     void rejectionsIncludeMessageAndStructuredDetails() {
         assertThatThrownBy(() -> adminStub()
                         .wipe(WipeRequest.newBuilder().setClusterId("another").build()))

@@ -37,7 +37,9 @@ final class TopCalls {
         if (!view.isLoaded()) {
             throw new ReadUnavailableException("this node has not loaded its groups yet");
         }
-        int limit = request.getLimit() == 0 ? DEFAULT_LIMIT : Math.min(request.getLimit(), LIMIT_MAX);
+        int limit = request.getLimit() == 0
+                ? DEFAULT_LIMIT
+                : (int) Math.min(Integer.toUnsignedLong(request.getLimit()), LIMIT_MAX);
         TopK<SizedGroup> largestGroups = new TopK<>(
                 Comparator.comparingLong((SizedGroup each) -> -each.size.series())
                         .thenComparing(each -> each.group.key()),
