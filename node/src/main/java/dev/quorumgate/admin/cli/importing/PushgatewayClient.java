@@ -105,12 +105,12 @@ final class PushgatewayClient {
     }
 
     /** Returns the response's redirect location and the start of its body, for use in an error message. */
-    static String readErrorExcerpt(HttpResponse<InputStream> response) {
+    String readErrorExcerpt(HttpResponse<InputStream> response) {
         String location = response.headers()
                 .firstValue("Location")
                 .map(target -> ", see " + target)
                 .orElse("");
-        try (InputStream body = response.body()) {
+        try (InputStream body = new ReadTimeoutInputStream(response.body(), timeout)) {
             String text = new String(body.readNBytes(EXCERPT_BYTES_MAX), StandardCharsets.UTF_8)
                     .strip()
                     .replace('\n', ' ');

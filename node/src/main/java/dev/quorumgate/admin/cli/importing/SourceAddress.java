@@ -36,6 +36,9 @@ public record SourceAddress(String baseUrl, Optional<String> authorization, Opti
         if (!isHttp || (uri.getHost() == null && !HttpRequests.hasUnderscoreInHost(uri))) {
             throw new IllegalArgumentException(INVALID_URL_MESSAGE);
         }
+        if (uri.getPort() > 65_535) {
+            throw new IllegalArgumentException("the port must be at most 65535");
+        }
         if (uri.getRawUserInfo() != null) {
             throw new IllegalArgumentException(
                     "the password would be visible to others; use --user and --password-file");

@@ -82,7 +82,7 @@ public final class UrlSource implements ImportSource {
             warnings.add(
                     LossKind.SCRAPE,
                     telemetryPath + " returns " + response.statusCode() + ", " + type
-                            + PushgatewayClient.readErrorExcerpt(response));
+                            + client.readErrorExcerpt(response));
             return ScrapeIndex.empty();
         }
         try (InputStream body = new BufferedInputStream(new ReadTimeoutInputStream(response.body(), timeout))) {
