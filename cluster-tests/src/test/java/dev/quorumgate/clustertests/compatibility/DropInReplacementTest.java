@@ -37,13 +37,13 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>Method: real Pushgateways write persistence files, and nodes start with the same flags.
  */
 @ClusterTest
+@Tag("long")
 class DropInReplacementTest {
     @Test
     void servesSameMetricsAfterReplacingPushgateway(TestRun run) throws Exception {
         assertLosslessTakeover(run, ClientTools.fetchProgram("pushgateway"));
     }
 
-    @Tag("long")
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"bookworm", "trixie"})
     void servesSameMetricsAfterReplacingDebianPushgateway(String suite, TestRun run) throws Exception {
@@ -84,7 +84,6 @@ class DropInReplacementTest {
         assertThat(run.directory("second")).isEmptyDirectory();
     }
 
-    @Tag("long")
     @Test
     void newClusterMergesPersistenceFilesOfItsNodes(TestRun run) throws Exception {
         Path volume = run.directory("volume");
@@ -110,7 +109,6 @@ class DropInReplacementTest {
         cluster.awaitEqualStates();
     }
 
-    @Tag("long")
     @Test
     void importsPersistenceFileWithCli(TestRun run) throws Exception {
         Path file = run.directory("volume").resolve("pg.data");

@@ -200,6 +200,7 @@ class RealClientsTest {
     }
 
     @Test
+    @Tag("long")
     void acceptsIndentedBodyFromAxios() throws Exception {
         assertThat(ClientTools.runNodeJsClient(pushTarget, "axios").output()).isEqualTo("200\n");
 
@@ -237,6 +238,7 @@ class RealClientsTest {
     }
 
     @Test
+    @Tag("long")
     void supportsLegacyJavaSimpleclient() throws Exception {
         String labels = "{city=\"" + CITY + "\",instance=\"host+1\",job=\"simple\",none=\"\",path=\"/var/tmp\"}";
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * byte for byte.
  */
 @ClusterTest
+@Tag("long")
 class TextNormalizationTest {
     private static final String JOB = "saved";
     private static final String GROUP = "/job/" + JOB;
@@ -98,7 +99,6 @@ class TextNormalizationTest {
         assertBodyIsNormalized(body, HTTP_TRANSPORTS);
     }
 
-    @Tag("long")
     @ParameterizedTest(name = "{0}")
     @MethodSource("bodyVariants")
     void normalizesBodyPushedWithCli(String name, byte[] body) throws Exception {
@@ -152,7 +152,6 @@ class TextNormalizationTest {
         }
     }
 
-    @Tag("long")
     @ParameterizedTest(name = "{0}")
     @MethodSource("malformedBodies")
     void cliReportsRootCauseOfMalformedBody(String body, String cause) throws Exception {

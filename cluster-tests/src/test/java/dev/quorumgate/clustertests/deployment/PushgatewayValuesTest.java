@@ -13,6 +13,7 @@ import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.shipped.Chart;
 import dev.quorumgate.clustertests.harness.shipped.Manifest;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,7 @@ import org.yaml.snakeyaml.Yaml;
  * <p>Method: Helm renders values that are typical for that chart's users. Rendering is slow, so each call combines many
  * values.
  */
+@Tag("long")
 class PushgatewayValuesTest {
     @ParameterizedTest
     @ValueSource(strings = {"64Mi", "0.125Gi", "200M", "2e8", "134217728", "512m"})

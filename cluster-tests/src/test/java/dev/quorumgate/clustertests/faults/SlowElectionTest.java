@@ -8,6 +8,7 @@ import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * {@link DegradedMemberTest} has more cases.
  */
 @ClusterTest
+@Tag("long")
 class SlowElectionTest {
     @Test
     void electsLeaderOnSlowDisks(TestRun run) throws Exception {

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  */
 @ClusterTest
 @Isolated("a node must start within the shutdown delay of another")
+@Tag("long")
 class StopTest {
     private static final int PUSHES_PER_PHASE = 60;
     private static final String HEAD = """
@@ -43,7 +44,6 @@ class StopTest {
     private static final String CONTINUE = "HTTP/1.1 100 Continue\r\n\r\n";
 
     @Test
-    @Tag("long")
     void leaderTransfersLeadershipBeforeStopping(TestRun run) throws Exception {
         TestCluster cluster =
                 run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
@@ -98,7 +98,6 @@ class StopTest {
     }
 
     @Test
-    @Tag("long")
     void noPushFailsThroughLoadBalancerDuringRollingRestart(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().flags("--shutdown.delay=3s").start();
         Scenario scenario = Scenario.start(run, cluster);
@@ -117,7 +116,6 @@ class StopTest {
         scenario.stopAndVerify();
     }
 
-    @Tag("long")
     @Test
     void quitEndpointCompletesInFlightRequests(TestRun run) throws Exception {
         TestCluster cluster =

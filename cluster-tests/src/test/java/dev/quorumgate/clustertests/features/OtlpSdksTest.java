@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * is killed. The programs are in {@code src/test/clients}.
  */
 @ClusterTest
+@Tag("long")
 class OtlpSdksTest {
     private static final Path HAPROXY = Path.of("/usr/sbin/haproxy");
     private static final String FEATURES = "--enable-feature=created-timestamp-zero-ingestion,native-histograms";
@@ -78,7 +79,6 @@ class OtlpSdksTest {
     }
 
     @Test
-    @Tag("long")
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void exportsOf300ProcessesAreCountedOnceDespiteRetries(TestRun run) throws Exception {
         assertExportsCountedOnce(run, 300, 15);
@@ -165,7 +165,6 @@ class OtlpSdksTest {
 
     @ParameterizedTest(name = "with optional features: {0}")
     @ValueSource(booleans = {false, true})
-    @Tag("long")
     void documentedPrometheusAgentRemoteWritesTotals(boolean hasFeatures, TestRun run) throws Exception {
         String node = run.cluster().nodes(1).start().leader().gateway().url().replace("http://", "");
         String address = "127.0.0.1:" + FreePorts.allocate();

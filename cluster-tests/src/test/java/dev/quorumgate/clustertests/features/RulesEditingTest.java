@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * <p>Method: the CLI runs in a pseudo-terminal, with a shell command as its editor.
  */
 @ClusterTest
+@Tag("long")
 class RulesEditingTest {
     private static final String ACCESS = "access: [{user: '*', may: [push, scrape]}] # a comment\n";
     private static final String TOTALS = "rules: [{match: '{job=\"shop\"}', aggregate: true, max_groups: 7}]\n";
@@ -61,7 +62,6 @@ class RulesEditingTest {
         assertThat(fetchRules()).isEqualTo(EDITED);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             sed -i s/7/8/                           | 6   | 8
@@ -78,7 +78,6 @@ class RulesEditingTest {
         assertThat(fetchRules()).isEqualTo(ORIGINAL);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @CsvSource({"true, 0, not modified", "no-such-editor, 1, set VISUAL or EDITOR"})
     void editDeletesUnmodifiedDraft(String editor, int exitCode, String message) throws Exception {
@@ -89,7 +88,6 @@ class RulesEditingTest {
         assertThat(parsePathAfter("opening ", result)).doesNotExist();
     }
 
-    @Tag("long")
     @Test
     void editWithYesFlagDoesNotPromptAfterError() throws Exception {
         Cli.Result result =
@@ -99,7 +97,6 @@ class RulesEditingTest {
         assertThat(result.out()).contains("saved in").doesNotContain("Edit again?");
     }
 
-    @Tag("long")
     @Test
     void editDetectsConcurrentChange() throws Exception {
         // Exported functions do not survive sh, so the editor starts the second command from a file.
@@ -116,7 +113,6 @@ class RulesEditingTest {
         assertThat(fetchRules()).isEqualTo(ORIGINAL + "# by a colleague\n");
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {"edit", "apply totals.yml"})
     void concurrentChangeDuringPromptIsNotOverwritten(String command) throws Exception {
@@ -136,7 +132,6 @@ class RulesEditingTest {
         assertThat(fetchRules()).isEqualTo(EDITED);
     }
 
-    @Tag("long")
     @Test
     void unattendedEditNeedsYesFlagOnlyForRiskyChange() throws Exception {
         Cli removingAccess = cli.withEnv("EDITOR", "sed -i /access/d");
@@ -159,7 +154,6 @@ class RulesEditingTest {
         assertThat(fetchRules()).isEqualTo(ORIGINAL);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {ACCESS, TOTALS})
     void appliesRiskyChangeAfterConfirmation(String text) throws Exception {
@@ -170,7 +164,6 @@ class RulesEditingTest {
         assertThat(fetchRules()).isEqualTo(text);
     }
 
-    @Tag("long")
     @Test
     void applyDoesNotPromptForHarmlessChange() throws Exception {
         assertThat(applyInTerminal(EDITED, "quorumgate rules apply $FILE", "").out())
@@ -178,7 +171,6 @@ class RulesEditingTest {
         assertThat(fetchRules()).isEqualTo(EDITED);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @ValueSource(
             strings = {"%s --yes", "CI=true %s", "%s </dev/null", "%s | cat", "%s 2>/dev/null", "set -m; %s & wait $!"})

@@ -32,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * {@code scripts/bench --burst} measures the burst duration.
  */
 @ClusterTest
+@Tag("long")
 class BurstTest {
     private static final int CLIENTS = 3000;
     private static final String USERS =
@@ -55,7 +56,6 @@ class BurstTest {
     }
 
     /** Every hundredth client sends a health check or a scrape instead of a push. */
-    @Tag("long")
     @ParameterizedTest(name = "{0} nodes, {1} clients")
     @CsvSource({"3, 3000", "3, 10000", "1, 10000"})
     void acceptsBurstWithDefaultMemoryWithoutElection(int nodes, int clients, TestRun run) throws Exception {
@@ -75,7 +75,6 @@ class BurstTest {
                 .hasSize(clients / 100 * 99);
     }
 
-    @Tag("long")
     @ParameterizedTest(name = "{0} nodes")
     @ValueSource(ints = {1, 3})
     void acceptsBurstOfPushesPingsAndExportsIn256Mib(int nodes, TestRun run) throws Exception {
@@ -87,7 +86,6 @@ class BurstTest {
         assertThat(cluster.awaitEqualStates().text()).containsPattern("rows_total\\{.*} " + CLIENTS / 3 + "\n");
     }
 
-    @Tag("long")
     @ParameterizedTest(name = "{0}, TLS to the nodes: {1}")
     @CsvSource({"haproxy, false", "haproxy, true", "nginx, false", "nginx, true"})
     void acceptsBurstThroughLoadBalancer(String program, boolean hasTls, TestRun run) throws Exception {
@@ -95,7 +93,6 @@ class BurstTest {
     }
 
     /** HAProxy's health checks and first TLS handshakes time out, as they would with CPU-starved nodes. */
-    @Tag("long")
     @Test
     void acceptsBurstThroughHaProxyDespiteSlowHandshakes(TestRun run) throws Exception {
         sendBurstThroughBalancer("haproxy", true, Duration.ofSeconds(12), run);
@@ -149,7 +146,6 @@ class BurstTest {
      * Uses curl as the client, because its TLS handshakes take few resources from the node. Each curl process opens up
      * to 300 connections.
      */
-    @Tag("long")
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"--http1.1", "--http2"})
     void acceptsTlsBurstIn256Mib(String protocol, TestRun run) throws Exception {
@@ -182,7 +178,6 @@ class BurstTest {
     }
 
     /** Each host sends 500 kB at 4 Mbit/s. The heap sizes are the Docker Compose default and the minimum. */
-    @Tag("long")
     @ParameterizedTest(name = "{0} MiB, chunked: {1}")
     @CsvSource({"258, false", "258, true", "51, false"})
     void acceptsFortyConcurrentSlowUploads(int heapMib, boolean isChunked, TestRun run) throws Exception {
@@ -214,7 +209,6 @@ class BurstTest {
     }
 
     /** Queued pushes must time out together, not one after another. */
-    @Tag("long")
     @Test
     void allPushesFailAfterSingleTimeoutWithoutQuorum(TestRun run) throws Exception {
         TestCluster.Builder builder = run.cluster();

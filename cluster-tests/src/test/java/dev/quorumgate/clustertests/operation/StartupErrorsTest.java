@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>Method: the test starts real node processes, and reads their last output line.
  */
 @ClusterTest
+@Tag("long")
 class StartupErrorsTest {
     private static final int CANNOT_START = 1;
     private static final int USAGE = 2;
@@ -136,7 +137,6 @@ class StartupErrorsTest {
                         "Cache-Control", "gone.pem", "is not a directory", "not a Pushgateway persistence file");
     }
 
-    @Tag("long")
     @Test
     void checkFlagValidatesDataDirectory(TestRun run) throws Exception {
         NodeAddress address = NodeAddress.onLoopback();
@@ -276,7 +276,6 @@ class StartupErrorsTest {
         n2.killIfRunning();
     }
 
-    @Tag("long")
     @Test
     void memberWithWipedDataDirectoryFailsToStart(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().start();

@@ -59,6 +59,7 @@ class HostSimulationTest {
 
     @ParameterizedTest(name = "{0}, expiry: {1}")
     @MethodSource("deployments")
+    @Tag("long")
     void jobIsFailingExactlyAfterFailedNightlyRun(Deployment deployment, boolean expires) {
         if (expires) {
             replica.run(TestRules.set("rules: [{match: '{}', expire_after: 1s, keep_push_time: 0s}]"));

@@ -36,6 +36,7 @@ class WebConfigFileTest {
                 USERS + "unknown: 1",
                 USERS + "tls_server_config: {cert_file: lost.crt, key_file: lost.key}"
             })
+    @Tag("long")
     void keepsTheLastValidFileAndReportsTheProblem(String text, @TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("web.yml"), USERS);
         try (WebConfigFile config = WebConfigFile.open(Optional.of(file))) {
