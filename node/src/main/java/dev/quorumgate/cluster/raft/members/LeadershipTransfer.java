@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
@@ -156,12 +157,15 @@ public final class LeadershipTransfer implements AutoCloseable {
                 CallId.getAndIncrement(),
                 target == null ? null : RatisPeers.toPeerId(target),
                 Math.min(timeout.toMillis(), WRITE_PAUSE_MAX.toMillis()) + votingTime.toMillis());
+        long requestDeadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(request.getTimeoutMs());
         CompletableFuture<Member> result = new CompletableFuture<>();
         Futures.whenDone(submit(request), (reply, failure) -> {
             Throwable cause = reply == null ? failure : reply.getException();
             // Ratis sometimes reports a timeout long after the target has become the leader.
             if (cause == null || (target != null && isLeader(target))) {
-                awaitLeader(target, deadline, result);
+                awaitLeader(target, deadline, this::noLeaderElected, result);
+            } else if (target != null && isPrematureTimeout(cause, requestDeadline)) {
+                awaitLeader(target, requestDeadline, () -> toNodeException(Futures.unwrap(cause)), result);
             } else {
                 if (target != null && StuckTransferDetector.isStuckAfter(cause)) {
                     abortStuckTransfer(target);
@@ -170,6 +174,15 @@ public final class LeadershipTransfer implements AutoCloseable {
             }
         });
         return result;
+    }
+
+    /**
+     * Ratis does not cancel the timer of a completed transfer. That timer can fail a later transfer, although the
+     * target then wins the election.
+     */
+    private static boolean isPrematureTimeout(Throwable failure, long requestDeadline) {
+        return System.nanoTime() - requestDeadline < 0
+                && String.valueOf(failure.getMessage()).contains("TIMED_OUT");
     }
 
     /** Steps down, because only an election ends a stuck transfer (see {@link StuckTransferDetector}). */
@@ -192,15 +205,20 @@ public final class LeadershipTransfer implements AutoCloseable {
      * Polls until this node knows the new leader or the deadline passes. After a step-down, the new leader may be this
      * node.
      */
-    private void awaitLeader(@Nullable NodeId target, long deadline, CompletableFuture<Member> result) {
+    private void awaitLeader(
+            @Nullable NodeId target, long deadline, Supplier<Exception> failure, CompletableFuture<Member> result) {
         Optional<Member> leader = division.leader();
         if (leader.isPresent() && (target == null || isLeader(target))) {
             result.complete(leader.get());
         } else if (deadline - System.nanoTime() <= 0
-                || !executor.schedule(POLL_MILLIS, () -> awaitLeader(target, deadline, result))) {
-            result.completeExceptionally(new NoQuorumException(
-                    "no leader was elected in time", division.voters().size(), List.of()));
+                || !executor.schedule(POLL_MILLIS, () -> awaitLeader(target, deadline, failure, result))) {
+            result.completeExceptionally(failure.get());
         }
+    }
+
+    private NoQuorumException noLeaderElected() {
+        return new NoQuorumException(
+                "no leader was elected in time", division.voters().size(), List.of());
     }
 
     private boolean isLeader(NodeId id) {

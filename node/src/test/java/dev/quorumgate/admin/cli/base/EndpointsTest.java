@@ -16,7 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: even a command that may run for hours times out promptly when connecting to a frozen node. An invalid port is reported, and does not prevent attempts on other endpoints.
+ * Goal: even a command that may run for hours times out promptly when connecting to a frozen node. An invalid port
+ * is reported, and does not prevent attempts on other endpoints.
  *
  * <p>Method: connect to a port that never responds.
  */

@@ -20,6 +20,8 @@ import dev.quorumgate.cluster.raft.TestSettings;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.storage.directory.NodeId;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
@@ -32,6 +34,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
@@ -339,6 +342,41 @@ class RatisMembershipTest {
 
         assertThatThrownBy(() -> awaitResult(transfer)).hasMessageContaining("COMPLETED_EXCEPTIONALLY");
         cluster.push();
+    }
+
+    @Test
+    void transferSucceedsDespiteTimerOfEarlierTransfer() throws Exception {
+        RaftNode leader = cluster.node(cluster.leader());
+        Member target = cluster.follower();
+        Object ratis = ratisDivisionOf(leader);
+        Field transfers = ratis.getClass().getDeclaredField("transferLeadership");
+        Class<?> result = Class.forName(transfers.getType().getName() + "$Result");
+        Class<?> resultType = Class.forName(result.getName() + "$Type");
+        Field timedOut = resultType.getField("TIMED_OUT");
+        Constructor<?> newResult = result.getDeclaredConstructor(resultType);
+        Method complete = transfers.getType().getDeclaredMethod("complete", result);
+        AccessibleObject.setAccessible(new AccessibleObject[] {transfers, timedOut, newResult, complete}, true);
+        CompletableFuture<Boolean> electionStarted = new CompletableFuture<>();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        CodeInjectionForTesting.put(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST, (from, to, request) -> {
+            if (!(request[0] instanceof RequestVoteRequestProto)) {
+                return false;
+            }
+            electionStarted.complete(true);
+            return released.join();
+        });
+        CompletableFuture<Member> transfer;
+        try {
+            transfer = leader.transferLeadership(target.id(), TIMEOUT);
+            assertThat(electionStarted).succeedsWithin(TIMEOUT);
+            // This is the call that the earlier timer makes. Waiting for a real timer would be a race.
+            complete.invoke(transfers.get(ratis), newResult.newInstance(timedOut.get(null)));
+        } finally {
+            released.complete(true);
+            CodeInjectionForTesting.remove(GrpcServicesImpl.GRPC_SEND_SERVER_REQUEST);
+        }
+
+        assertThat(awaitResult(transfer).id()).isEqualTo(target.id());
     }
 
     @Test
