@@ -11,5 +11,9 @@ enum ActionKind {
     DELETION,
     QUERY,
     RULE_FILE,
-    COMMAND
+    COMMAND;
+
+    boolean reportsRun() {
+        return this == PUSH || this == PING || this == EXPORT;
+    }
 }

@@ -1,5 +1,6 @@
 package dev.quorumgate.clustertests.promises;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -35,7 +36,7 @@ final class BuildComparison {
         current.clearGroupsAndRules();
         List<ComparisonStep> steps = new ArrayList<>();
         for (Action action : actions) {
-            ComparisonStep step = applyToBothBuilds(action);
+            ComparisonStep step = applyToBothBuilds(action, steps.stream().allMatch(ComparisonStep::hasComparableRuns));
             checkCompatibility(step, steps);
             steps.add(step);
             if (!step.hasSameStatusAndSeries()) {
@@ -45,19 +46,23 @@ final class BuildComparison {
         return steps;
     }
 
-    private ComparisonStep applyToBothBuilds(Action action) {
+    private ComparisonStep applyToBothBuilds(Action action, boolean hadComparableRuns) {
         try {
+            long startSecond = Instant.now().getEpochSecond();
             FutureTask<Outcome> pending = new FutureTask<>(() -> action.applyTo(current));
             new Thread(pending, "current build").start();
             Outcome olderOutcome = action.applyTo(older);
             Set<String> olderSeries = PushedSeries.scrape(older);
             olderSeries.forEach(line -> olderMetrics.add(metricNameOf(line)));
             Outcome currentOutcome = pending.get();
+            boolean hasComparableRuns = hadComparableRuns
+                    && (!action.kind().reportsRun() || Instant.now().getEpochSecond() == startSecond);
             Set<String> currentSeries = PushedSeries.scrape(current);
             // A newer build may add built-in gauges to a group.
             currentSeries.removeIf(
                     line -> line.startsWith("quorumgate_") && !olderMetrics.contains(metricNameOf(line)));
-            return new ComparisonStep(action, olderOutcome, currentOutcome, olderSeries, currentSeries);
+            return new ComparisonStep(
+                    action, olderOutcome, currentOutcome, olderSeries, currentSeries, hasComparableRuns);
         } catch (Exception e) {
             throw new IllegalStateException("cannot compare " + action, e);
         }

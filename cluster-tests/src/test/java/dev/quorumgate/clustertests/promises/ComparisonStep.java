@@ -7,9 +7,17 @@ import java.util.stream.Stream;
 /**
  * The result of running one action on the older and the current build: both responses, and both builds' pushed series
  * afterwards.
+ *
+ * @param hasComparableRuns false if the builds may have received a report of this sequence in different seconds. They
+ *     group reports into runs by the second, so their runs may then have different optional fields.
  */
 record ComparisonStep(
-        Action action, Outcome older, Outcome current, Set<String> olderSeries, Set<String> currentSeries) {
+        Action action,
+        Outcome older,
+        Outcome current,
+        Set<String> olderSeries,
+        Set<String> currentSeries,
+        boolean hasComparableRuns) {
     /**
      * Returns true if both builds returned the same status and hold the same series, so that further actions can be
      * compared.
@@ -25,7 +33,9 @@ record ComparisonStep(
     }
 
     List<String> missingFields() {
-        return difference(older.fields(), current.fields());
+        return difference(older.fields(), current.fields()).stream()
+                .filter(field -> hasComparableRuns || !field.contains(".runs[]."))
+                .toList();
     }
 
     /** Returns the scrape lines that only one of the two builds has. */
