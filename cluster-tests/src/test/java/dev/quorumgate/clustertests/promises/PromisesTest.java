@@ -31,6 +31,7 @@ class PromisesTest {
     static final String FORMAT_8 = "86159b39";
     static final String FORMAT_9 = "dd6894be";
     static final String FORMAT_10 = "98b25ce8";
+    static final String FORMAT_11 = "18da7918";
 
     private static final long SEED = Long.parseLong(System.getProperty("promises.seed", "1"));
     private static final int ACCEPTED_MIN = 50;
@@ -39,7 +40,7 @@ class PromisesTest {
     private final SoftAssertions softly = new SoftAssertions();
 
     @ParameterizedTest
-    @ValueSource(strings = {FORMAT_7, FORMAT_8, FORMAT_9, FORMAT_10})
+    @ValueSource(strings = {FORMAT_7, FORMAT_8, FORMAT_9, FORMAT_10, FORMAT_11})
     void apiAndCliStayCompatibleWithOlderBuild(String revision, TestRun run) throws Exception {
         OlderBuild build = OlderBuild.of(revision);
         Installation older = Installation.start(run, "older", build, build.classPath());

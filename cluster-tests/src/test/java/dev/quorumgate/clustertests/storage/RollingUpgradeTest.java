@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: a rolling upgrade from any of the log formats 7 to 10 fails no request, applies each request exactly once, and
+ * Goal: a rolling upgrade from any of the log formats 7 to 11 fails no request, applies each request exactly once, and
  * ends in the newest format.
  *
  * <p>Method: one client per kind of write sends requests round-robin to all nodes, and never retries. Like a load
@@ -45,6 +45,7 @@ class RollingUpgradeTest {
     private static final String FORMAT_8_REVISION = "86159b39";
     private static final String FORMAT_9_REVISION = "dd6894be";
     private static final String FORMAT_10_REVISION = "98b25ce8";
+    private static final String FORMAT_11_REVISION = "18da7918";
     private static final String NEWEST_FORMAT = "the cluster uses log format " + LogFormat.NEWEST;
     private static final int REQUESTS_PER_PHASE = 40;
     private static final int DELTA = 1;
@@ -62,7 +63,14 @@ class RollingUpgradeTest {
     private volatile boolean isStopping;
 
     @ParameterizedTest
-    @ValueSource(strings = {LAST_FORMAT_7_REVISION, FORMAT_8_REVISION, FORMAT_9_REVISION, FORMAT_10_REVISION})
+    @ValueSource(
+            strings = {
+                LAST_FORMAT_7_REVISION,
+                FORMAT_8_REVISION,
+                FORMAT_9_REVISION,
+                FORMAT_10_REVISION,
+                FORMAT_11_REVISION
+            })
     void failsNoRequestAndKeepsExactTotals(String revision, TestRun run) throws Exception {
         TestCluster cluster = startWithRules(run, OlderBuild.of(revision));
         inService = cluster.allNodes();
