@@ -27,6 +27,8 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - uses: mamba-org/setup-micromamba@v2
         with: {init-shell: none}
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: 25} # packages bundle a JRE only from this version on
       - run: scripts/test --long "$AREA"
         env: {AREA: '${{ matrix.area }}'}
       - uses: actions/upload-artifact@v4

@@ -11,6 +11,7 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.programs.Prerequisites;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,7 +65,7 @@ class PackagedJavaTest {
         assertThat(built.exitCode()).as(built.output()).isZero();
         home = directory.resolve("home");
         launcher = home.resolve("bin/quorumgate").toString();
-        assumeTrue(Files.exists(home.resolve("jre")), "skipped: this machine has no JDK 25");
+        Prerequisites.require(Files.exists(home.resolve("jre")), "this machine has no JDK 25");
     }
 
     @Test
