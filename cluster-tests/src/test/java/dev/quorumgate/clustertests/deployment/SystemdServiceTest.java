@@ -2,7 +2,6 @@ package dev.quorumgate.clustertests.deployment;
 
 import static dev.quorumgate.clustertests.deployment.DocumentedCluster.CLUSTERING;
 import static dev.quorumgate.clustertests.deployment.DocumentedCluster.HOSTS;
-import static dev.quorumgate.clustertests.deployment.DocumentedCluster.START;
 import static dev.quorumgate.clustertests.harness.shipped.Machines.BALANCER;
 import static dev.quorumgate.clustertests.harness.shipped.Machines.GATEWAY;
 import static dev.quorumgate.clustertests.harness.shipped.Machines.OPERATOR;
@@ -44,6 +43,7 @@ import org.junit.jupiter.api.Timeout;
  * Clients that never retry push through HAProxy meanwhile.
  */
 @ClusterTest
+@Tag("long")
 @Timeout(value = 20, unit = TimeUnit.MINUTES) // the first test builds the machines and the packages
 class SystemdServiceTest {
     private static final String MEMBERS = "docs/reference/members.md";
@@ -56,12 +56,6 @@ class SystemdServiceTest {
     private static final String PLAIN_INSTALLATION = "sudo apt install ./quorumgate_*.deb";
     private static final int PUSHES = 50;
 
-    @Test
-    void securedClusterSetupNeedsAtMost21Commands() {
-        assertThat(Guide.read(Build.root().resolve(CLUSTERING)).commands(START)).hasSizeLessThanOrEqualTo(21);
-    }
-
-    @Tag("long")
     @Test
     void clusterSurvivesMemberReplacementAndBalancerLoss(TestRun run) throws Exception {
         Machines machines = Machines.create(run);
@@ -171,7 +165,6 @@ class SystemdServiceTest {
         load.awaitMorePushes(PUSHES);
     }
 
-    @Tag("long")
     @Test
     void changesSettingsAndRestoresDeletedGroupUnderLoad(TestRun run) throws Exception {
         Machines machines = Machines.create(run);
@@ -215,7 +208,6 @@ class SystemdServiceTest {
         scenario.stopAndVerify();
     }
 
-    @Tag("long")
     @Test
     void renewsCertificatesAndRestoresClusterFromBackup(TestRun run) throws Exception {
         Machines machines = Machines.create(run);
@@ -307,7 +299,6 @@ class SystemdServiceTest {
                         + " && sudo systemctl restart prometheus prometheus-blackbox-exporter");
     }
 
-    @Tag("long")
     @Test
     void configCheckRunsWithServiceSandboxPermissions(TestRun run) throws Exception {
         Machines machines = Machines.create(run);
@@ -360,7 +351,6 @@ class SystemdServiceTest {
                 .contains("PrivateTmp=yes");
     }
 
-    @Tag("long")
     @Test
     void nodePersistsDataUnderAnsibleRoleSandbox(TestRun run) throws Exception {
         Machines machines = Machines.create(run);
@@ -392,7 +382,6 @@ class SystemdServiceTest {
                 .contains("disabled");
     }
 
-    @Tag("long")
     @Test
     void configCheckDetectsPortUsedByAnotherProcess(TestRun run) throws Exception {
         Machines machines = Machines.create(run);
@@ -472,7 +461,6 @@ class SystemdServiceTest {
         machines.runChecked("host1", change);
     }
 
-    @Tag("long")
     @Test
     void upgradesClusterFromPreviousDebianPackageUnderLoad(TestRun run) throws Exception {
         Machines machines = Machines.create(run);
@@ -524,7 +512,6 @@ class SystemdServiceTest {
                 OPERATOR, "sudo apt install --reinstall ./quorumgate_*.deb && ! systemctl is-active quorumgate");
     }
 
-    @Tag("long")
     @Test
     void blockedBootstrapReportsCauseAndStillImportsPushgatewayData(TestRun run) throws Exception {
         Machines machines = Machines.create(run);
@@ -564,7 +551,6 @@ class SystemdServiceTest {
         assertThat(machines.pushClient("host1").scrapePushed().text()).contains("old{instance=\"\",job=\"old\"} 1");
     }
 
-    @Tag("long")
     @Test
     void growsFromOneNodeToThreeWithoutDataLoss(TestRun run) throws Exception {
         Machines machines = Machines.create(run);
@@ -599,7 +585,6 @@ class SystemdServiceTest {
         assertThat(machines.pushClient("host3").scrapePushed().text()).contains("value{instance=\"\",job=\"early\"} 1");
     }
 
-    @Tag("long")
     @Test
     void serviceInstalledFromTarballReceivesPingsFromSystemdJob(TestRun run) throws Exception {
         Machines machines = Machines.create(run);

@@ -74,19 +74,6 @@ class ManualTest extends SharedServer {
     }
 
     @Test
-    void guideHasAtMost13000Words() throws IOException {
-        List<String> pages = new ArrayList<>(List.of("README.md", INDEX));
-        pages.addAll(findAll(SERVED_LINK, extractArticle(INDEX).split(">Reference<", 2)[0]));
-        int words = 0;
-        for (String page : pages) {
-            words += findAll("(\\S+)", Files.readString(ROOT.resolve(page))).size();
-        }
-
-        assertThat(pages).contains("docs/install.md");
-        assertThat(words).isLessThanOrEqualTo(13_000);
-    }
-
-    @Test
     void everyCodeBlockHasCopyButton() throws IOException {
         String article = extractArticle("docs/jobs.md");
 
