@@ -121,7 +121,7 @@ class DeploymentFilesTest {
         Path unit = Files.writeString(
                 directory.resolve("quorumgate.service"),
                 Files.readString(DOCKER.resolve("systemd/quorumgate.service"))
-                        .replace("/opt/quorumgate/bin/quorumgate", Build.root() + "/scripts/launcher"));
+                        .replace("/opt/quorumgate/bin/quorumgate", "/bin/sh"));
 
         Shell.Result verified = Shell.run(List.of("systemd-analyze", "verify", "--man=no", unit.toString()));
         Shell.Result securityReport =

@@ -10,12 +10,10 @@ import dev.quorumgate.clustertests.harness.Exposition;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.machine.PreloadedLibrary;
-import java.nio.file.Files;
+import dev.quorumgate.clustertests.harness.machine.WrongClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,18 +31,17 @@ class WrongClockTest {
     @ParameterizedTest(name = "{0} nodes")
     @ValueSource(ints = {1, 3})
     void restoringRewoundBackupCorrectsClusterTime(int size, TestRun run) throws Exception {
-        Path library = PreloadedLibrary.compile(run, "wrong-clock");
-        Path ahead = library.resolveSibling("ahead");
+        WrongClock clock = WrongClock.create(run);
         TestCluster.Builder builder = run.cluster().nodes(size);
         for (int i = 1; i <= size; i++) {
-            builder.commandPrefix("n" + i, List.of("env", "LD_PRELOAD=" + library, "CLOCK_AHEAD=" + ahead));
+            builder.commandPrefix("n" + i, clock.commandPrefix());
         }
         TestCluster cluster = builder.start();
         Gateway gateway = cluster.leader().gateway();
         cluster.cli().applyRules("rules: [{match: '{job=\"sums\"}', aggregate: true, expire_after: 1h}]");
-        Files.createFile(ahead);
+        clock.setAhead();
         assertThat(gateway.push("/job/sums", COUNTER_BODY).status()).isEqualTo(200);
-        Files.delete(ahead);
+        clock.correct();
         assertThat(gateway.get("/ping/job/backup/0?expected_every=1m&grace=1s").status())
                 .isEqualTo(200);
 
@@ -52,8 +49,8 @@ class WrongClockTest {
                 "doctor names the time",
                 () -> assertThat(cluster.cli().run("doctor", "-o", "json").out())
                         .contains("CLOCK_SKEW: cluster time is 29d23h"));
-        String saved = library.resolveSibling("saved.qgb").toString();
-        Path rewound = library.resolveSibling("rewound.qgb");
+        String saved = run.directory("backups").resolve("saved.qgb").toString();
+        Path rewound = run.directory("backups").resolve("rewound.qgb");
         cluster.cli().runChecked("backup", "save", saved);
         assertThat(cluster.cli()
                         .runChecked("backup", "restore", saved, "--dry-run", "--storage.path=" + saved + ".data")

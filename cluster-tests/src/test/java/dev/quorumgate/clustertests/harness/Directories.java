@@ -54,7 +54,7 @@ public final class Directories {
         }
         try {
             for (String mount : Files.readAllLines(mounts)) {
-                String mountPoint = mount.split(" ", -1)[1];
+                String mountPoint = mount.split(" ", -1)[1].replace("\\040", " ");
                 if (mountPoint.startsWith(directory + "/")) {
                     Shell.runChecked(List.of("umount", mountPoint));
                 }
