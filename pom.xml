@@ -85,6 +85,8 @@
     <tests.excluded>long</tests.excluded>
     <!-- The tags of the tests that scripts/test runs without options. -->
     <tests.quick>!slow</tests.quick>
+    <!-- The locale that Main sets, for tests that run the code without it. -->
+    <test.locale>-Duser.language=en -Duser.country=US</test.locale>
     <coverage.agent/>
   </properties>
 
@@ -391,6 +393,10 @@
             <!-- A class that -Dtest names is in one module only. scripts/test fails if no module ran a test. -->
             <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             <trimStackTrace>false</trimStackTrace>
+            <environmentVariables>
+              <!-- Untranslated system errors, as the launcher sets it for a node. -->
+              <LANGUAGE>C</LANGUAGE>
+            </environmentVariables>
             <systemPropertyVariables>
               <jazzer.hooks>${jazzer.hooks}</jazzer.hooks>
             </systemPropertyVariables>
@@ -514,7 +520,7 @@
         <jdk>[22,)</jdk>
       </activation>
       <properties>
-        <test.jvm.args>--enable-native-access=ALL-UNNAMED</test.jvm.args>
+        <test.jvm.args>${test.locale} --enable-native-access=ALL-UNNAMED</test.jvm.args>
       </properties>
     </profile>
     <profile>
@@ -523,7 +529,7 @@
         <jdk>(,22)</jdk>
       </activation>
       <properties>
-        <test.jvm.args>-Xshare:auto</test.jvm.args>
+        <test.jvm.args>${test.locale} -Xshare:auto</test.jvm.args>
       </properties>
     </profile>
     <profile>

@@ -9,7 +9,7 @@ has_service() { [[ -e $service_flags || -e $service_variables ]]; }
 # Exports the variables whose names match a pattern. With a second argument, it reports the lines that systemd ignores.
 # The file is no script: systemd expands nothing, and a value may have spaces.
 read_service_variables() {
-  local line next name value assignment='^[[:space:]]*([A-Za-z_][A-Za-z0-9_]*)[[:space:]]*=[[:space:]]*(.*[^[:space:]])?[[:space:]]*$'
+  local line next name value assignment='^[[:space:]]*([[:alpha:]_][[:alnum:]_]*)[[:space:]]*=[[:space:]]*(.*[^[:space:]])?[[:space:]]*$'
   local open_quote="^(\"[^\"]*|'[^']*)\$"
   [[ -r $service_variables ]] || return 0
   while IFS= read -r line || [[ -n $line ]]; do
@@ -42,7 +42,7 @@ offer_service() {
 # Whether this is "serve --check" without any setting of a node.
 is_bare_check() {
   local each
-  [[ " $* " =~ ^\ (serve\ )?--check(=[a-z]+)?\ $ ]] || return 1
+  [[ " $* " =~ ^\ (serve\ )?--check(=[[:lower:]]+)?\ $ ]] || return 1
   for each in ${!QUORUMGATE_*}; do
     [[ $each =~ ^QUORUMGATE_(ENDPOINTS|TIMEOUT|TLS_.*|JAVA_HOME)$ ]] || return 1
   done

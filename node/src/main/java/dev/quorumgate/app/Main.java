@@ -12,6 +12,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -23,6 +24,8 @@ public final class Main {
     private Main() {}
 
     public static void main(String[] rawArguments) {
+        // Libraries convert case and format numbers in the default locale. In Turkish, "I" does not become "i".
+        Locale.setDefault(Locale.US);
         configureNetty();
         HttpRequests.allowHostHeader();
         // Unset variables in startup scripts produce empty arguments before a node's flags.

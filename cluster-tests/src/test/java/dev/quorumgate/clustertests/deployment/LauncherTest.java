@@ -246,6 +246,15 @@ class LauncherTest {
     }
 
     @Test
+    void configCheckReadsServiceSettingsInTurkishLocale() throws Exception {
+        List<String> variables = new ArrayList<>(writeServiceSettings("QUORUMGATE_LIMIT_GROUPS=7\n"));
+        variables.addAll(TurkishLocale.compile(parent));
+
+        assertThat(runLauncher(variables, parent, "serve", "--check=config"))
+                .contains("--check=config @", "QUORUMGATE_LIMIT_GROUPS=7\n");
+    }
+
+    @Test
     void keepsUtf8LocaleWithoutChangingClassPathOrder() throws Exception {
         assumeTrue(Files.exists(Path.of("/usr/share/i18n/locales/en_US")), "skipped: the package 'locales' is missing");
         Shell.runChecked(List.of("localedef", "-i", "en_US", "-f", "UTF-8", parent + "/en_US.UTF-8"));

@@ -42,7 +42,7 @@ public final class Build {
     }
 
     /** Returns the node's JAR. Throws unless the build output has exactly one such JAR and a {@code lib} directory. */
-    static Path nodeJar() {
+    public static Path nodeJar() {
         return nodeJar(ROOT.resolve("node/target"));
     }
 

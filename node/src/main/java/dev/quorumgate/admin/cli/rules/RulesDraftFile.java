@@ -43,10 +43,10 @@ final class RulesDraftFile implements AutoCloseable {
                 .orElse(Files.isExecutable(Path.of("/usr/bin/editor")) ? "editor" : "vi");
         isEditorRunning = true;
         // As in Git, the variable is a shell command, such as "code --wait".
-        int exitCode = new ProcessBuilder("sh", "-c", editor + " \"$@\"", "sh", path())
-                .inheritIO()
-                .start()
-                .waitFor();
+        ProcessBuilder process = new ProcessBuilder("sh", "-c", editor + " \"$@\"", "sh", path());
+        // The launcher turns translations off with this prefix, but the editor should use the operator's language.
+        process.environment().computeIfPresent("LANGUAGE", (name, languages) -> languages.replaceFirst("^C:", ""));
+        int exitCode = process.inheritIO().start().waitFor();
         isEditorRunning = false;
         if (exitCode == COMMAND_NOT_FOUND) {
             throw new CliException(
