@@ -1,6 +1,7 @@
 package dev.quorumgate.app;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -34,8 +35,15 @@ import dev.quorumgate.proto.admin.TransferLeadershipRequest;
 import dev.quorumgate.proto.admin.VerifyReply;
 import dev.quorumgate.proto.admin.VerifyRequest;
 import dev.quorumgate.proto.admin.WipeRequest;
+import dev.quorumgate.proto.peer.CurrentTermRequest;
+import dev.quorumgate.proto.peer.DigestsRequest;
 import dev.quorumgate.proto.peer.IsMemberRequest;
+import dev.quorumgate.proto.peer.MarkRequest;
 import dev.quorumgate.proto.peer.PeerServiceGrpc;
+import dev.quorumgate.proto.peer.ProposeRequest;
+import dev.quorumgate.proto.peer.ReadIndexRequest;
+import dev.quorumgate.proto.peer.ReportRequest;
+import dev.quorumgate.proto.peer.TellRemovedRequest;
 import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -62,6 +70,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -340,10 +349,73 @@ class AdminServiceTest {
     }
 
     @Test
+    void rejectsPeerRequestsFromAnotherCluster() {
+        var peer = PeerServiceGrpc.newBlockingStub(channel);
+        long barrier = peer.mark(
+                        MarkRequest.newBuilder().setClusterId(clusterId()).build())
+                .getIndex();
+        List<Function<String, ?>> calls = List.of(
+                id -> peer.digests(DigestsRequest.newBuilder()
+                                .setClusterId(id)
+                                .setIndex(barrier)
+                                .build())
+                        .hasNext(),
+                id -> peer.propose(ProposeRequest.newBuilder().setClusterId(id).build()),
+                id -> peer.readIndex(
+                        ReadIndexRequest.newBuilder().setClusterId(id).build()),
+                id -> peer.currentTerm(
+                        CurrentTermRequest.newBuilder().setClusterId(id).build()),
+                id -> peer.report(ReportRequest.newBuilder().setClusterId(id).build()),
+                id -> peer.mark(MarkRequest.newBuilder().setClusterId(id).build()),
+                id -> peer.isMember(IsMemberRequest.newBuilder()
+                        .setClusterId(id)
+                        .setPeerId("n2")
+                        .build()),
+                id -> peer.tellRemoved(TellRemovedRequest.newBuilder()
+                        .setClusterId(id)
+                        .setPeerId("n2")
+                        .build()));
+
+        assertThat(calls).allSatisfy(call -> {
+            assertThatThrownBy(() -> call.apply("another"))
+                    .hasMessageContaining("this node belongs to cluster " + clusterId() + ", not another");
+            assertThatCode(() -> call.apply(clusterId())).doesNotThrowAnyException();
+        });
+    }
+
+    @Test
+    void rejectsPeerRequestsForAnotherMember() {
+        var peer = PeerServiceGrpc.newBlockingStub(channel);
+        List<Function<String, ?>> calls = List.of(
+                id -> peer.currentTerm(CurrentTermRequest.newBuilder()
+                        .setClusterId(clusterId())
+                        .setPeerId(id)
+                        .build()),
+                id -> peer.report(ReportRequest.newBuilder()
+                        .setClusterId(clusterId())
+                        .setPeerId(id)
+                        .build()));
+
+        assertThat(calls).allSatisfy(call -> {
+            assertThatThrownBy(() -> call.apply("n3")).hasMessageContaining("this is member n1, not n3");
+            assertThatCode(() -> call.apply("n1")).doesNotThrowAnyException();
+        });
+    }
+
+    @Test
+    void forcedMembershipChangeRequiresClusterId() {
+        assertThat(runCli("member remove n1 --force=another", 2))
+                .first()
+                .asString()
+                .contains("'another' is not the id of this cluster");
+        // The correct ID reaches the next check, which protects the last voter.
+        runCli("member remove n1 --force=" + clusterId(), 6);
+    }
+
+    @Test
     void rejectsMalformedPeerId() {
         IsMemberRequest malformed = IsMemberRequest.newBuilder()
-                .setClusterId(
-                        adminStub().status(StatusRequest.getDefaultInstance()).getClusterId())
+                .setClusterId(clusterId())
                 .setPeerId("n2~")
                 .build();
 
@@ -374,6 +446,10 @@ class AdminServiceTest {
                         .setBody(ByteString.copyFromUtf8(body))
                         .setDryRun(isDryRun)
                         .build());
+    }
+
+    private static String clusterId() {
+        return adminStub().status(StatusRequest.getDefaultInstance()).getClusterId();
     }
 
     private static Label label(String name, String value) {

@@ -27,6 +27,19 @@ class JoiningNodesTest {
     }
 
     @Test
+    void rejectsNodeFromAnotherClusterOrWithOlderLogFormat() {
+        JoinRequest valid = joinRequest("n4~00000001");
+        JoinRequest foreign = valid.toBuilder().setClusterId("c2").build();
+        JoinRequest outdated =
+                valid.toBuilder().setLogFormatMax(LogFormat.NEWEST - 1).build();
+
+        assertThat(nodes.handleJoinRequest(foreign).getRefused()).contains("belongs to cluster c2");
+        assertThat(nodes.handleJoinRequest(outdated).getRefused()).contains("reads log entries up to format");
+        assertThat(joiningNodeIds()).isEmpty();
+        assertThat(nodes.handleJoinRequest(valid).hasWaiting()).isTrue();
+    }
+
+    @Test
     void omitsNodesThatBecameMembers() {
         nodes.handleJoinRequest(joinRequest("n4~00000001"));
 
