@@ -69,7 +69,9 @@ class NodeConfigReaderTest {
                 .contains(new NodeConfig.Backups(Path.of("b"), Duration.ofDays(1), 3));
         assertThat(readConfig("--backup.keep=3").warnings())
                 .containsExactly("this node takes no backups, because --backup.path is not set");
-        assertThatThrownBy(() -> readConfig("--backup.keep=0")).isInstanceOf(InvalidConfigException.class);
+        assertThatThrownBy(() -> readConfig("--backup.keep=0"))
+                .isInstanceOf(InvalidConfigException.class)
+                .hasMessageContaining("--backup.keep: expected");
     }
 
     @Test

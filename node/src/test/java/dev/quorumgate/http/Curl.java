@@ -1,5 +1,7 @@
 package dev.quorumgate.http;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -35,14 +37,21 @@ public final class Curl {
         return run(command);
     }
 
-    /** Returns true if a TLS handshake succeeds with the given {@code openssl s_client} options. */
-    public static boolean canHandshake(TestServer server, String options) {
-        return runOpensslClient(server, options).exitCode() == 0;
+    /**
+     * Returns true if a TLS handshake succeeds with the given {@code openssl s_client} options, and false if the server
+     * rejects it with an alert. Any other error, such as an option that OpenSSL does not support, fails the test.
+     */
+    public static boolean canHandshake(int port, String options) {
+        Result result = runOpensslClient(port, "-alpn h2 " + options);
+        if (result.exitCode() != 0) {
+            assertThat(result.output()).contains("SSL alert number");
+        }
+        return result.exitCode() == 0;
     }
 
     /** Returns the output of {@code openssl s_client} for a handshake with the given options. */
     public static String handshakeOutput(TestServer server, String options) {
-        return runOpensslClient(server, options).output();
+        return runOpensslClient(server.port(), options).output();
     }
 
     /**
@@ -50,15 +59,15 @@ public final class Curl {
      * {@code CN=name}.
      */
     public static String describeCertificate(TestServer server) {
-        return runOpensslClient(server, "").output().replace(" = ", "=");
+        return runOpensslClient(server.port(), "").output().replace(" = ", "=");
     }
 
-    private static Result runOpensslClient(TestServer server, String options) {
+    private static Result runOpensslClient(int port, String options) {
         return run(List.of(
                 "bash",
                 "-c",
-                "openssl s_client -connect localhost:" + server.port() + " -CAfile "
-                        + TestCertificates.certificate("ca") + " -verify_return_error " + options + " </dev/null"));
+                "openssl s_client -connect localhost:" + port + " -CAfile " + TestCertificates.certificate("ca")
+                        + " -verify_return_error " + options + " </dev/null"));
     }
 
     private static Result run(List<String> command) {

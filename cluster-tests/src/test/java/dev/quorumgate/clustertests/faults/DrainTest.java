@@ -53,8 +53,9 @@ class DrainTest {
         assertThat(drained.gateway().push("/job/late", "m 1\n").status()).isEqualTo(200);
         assertThat(drained.gateway().scrapePushed().status()).isEqualTo(200);
         assertThat(cluster.cli().runChecked("status").out()).contains("drained");
-        assertThat(cluster.cli().run("leader", "transfer", drained.name()).exitCode())
-                .isEqualTo(EXIT_REFUSED);
+        Cli.Result transfer = cluster.cli().run("leader", "transfer", drained.name());
+        assertThat(transfer.exitCode()).isEqualTo(EXIT_REFUSED);
+        assertThat(transfer.err()).contains("it is drained");
         load.awaitMorePushes(PUSHES);
 
         // Only the drained node has the last push, so it must win the election. It then transfers leadership.

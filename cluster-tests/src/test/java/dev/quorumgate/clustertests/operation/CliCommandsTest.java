@@ -216,8 +216,8 @@ class CliCommandsTest {
                 cli, 4, "this is an HTTP port, not an admin port", "status --endpoints " + address.http());
         assertExitCodeAndOutput(cli, 6, "requires the cluster id", "wipe");
         assertExitCodeAndOutput(cli, 6, "tolerance 0: the next failure stops the cluster", "member remove n3");
-        Cli.Result forced = cli.run("member", "remove", "n3", "--force", "0000", "--dry-run");
-        assertThat(forced.exitCode()).as("%s", forced).isEqualTo(2);
+        assertExitCodeAndOutput(
+                cli, 2, "'0000' is not the id of this cluster", "member remove n3 --force 0000 --dry-run");
 
         ClusterNode killed = shrinking.followers().get(0);
         killed.kill();

@@ -176,13 +176,13 @@ class BackupTest {
                 .isEqualTo(4);
         assertThat(cli.run("backup", "inspect", name + "2").exitCode()).isEqualTo(3);
         assertThat(cli.run("backup", "restore", name).exitCode()).isEqualTo(2);
-        assertThat(cli.run(
-                                "backup",
-                                "restore",
-                                name,
-                                "--storage.path=" + cluster.node("n1").storage())
-                        .exitCode())
-                .isEqualTo(6);
+        Cli.Result occupied = cli.run(
+                "backup",
+                "restore",
+                name,
+                "--storage.path=" + cluster.node("n1").storage());
+        assertThat(occupied.exitCode()).isEqualTo(6);
+        assertThat(occupied.err()).contains("is not empty");
         assertThat(cli.run("backup", "restore", name, "--storage.path=" + file + ".dir", "--dry-run")
                         .exitCode())
                 .isZero();

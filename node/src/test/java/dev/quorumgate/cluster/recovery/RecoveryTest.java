@@ -279,6 +279,8 @@ class RecoveryTest {
                 .isEqualTo(2);
         assertThat(runCli(output, "recover", "apply", directoryName, "--node", "n7"))
                 .isEqualTo(2);
+        assertThat(output.toString())
+                .contains("'another' is not the id of this cluster", "use --members to set the address of 'n7'");
         assertThat(data.resolveSibling("data.recovered.qgb")).doesNotExist();
 
         assertThat(runCli(

@@ -10,6 +10,7 @@ import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.common.tls.ReloadingTls;
 import dev.quorumgate.common.tls.TestCa;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
 import dev.quorumgate.proto.admin.StatusReply;
 import dev.quorumgate.proto.admin.StatusRequest;
@@ -158,7 +159,8 @@ class RpcTlsTest {
 
             StatusRuntimeException rejection = catchThrowableOfType(
                     StatusRuntimeException.class, () -> callAdminService(channels.channelTo(address())));
-            assertThat(rejection.getStatus().getCode()).isIn(Status.Code.UNAUTHENTICATED, Status.Code.UNAVAILABLE);
+            // A full handshake would fail earlier, with UNAVAILABLE.
+            assertThat(rejection).hasMessageStartingWith("UNAUTHENTICATED").hasMessageContaining("no longer trusted");
         }
     }
 
@@ -186,9 +188,12 @@ class RpcTlsTest {
 
     @Test
     void rejectsPlaintextConnections() throws IOException {
-        StatusRuntimeException failed = callExpectingFailure(Optional.empty());
+        try (LogCapture logs = LogCapture.open()) {
+            StatusRuntimeException failed = callExpectingFailure(Optional.empty());
 
-        assertThat(failed.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+            assertThat(failed.getStatus().getCode()).isEqualTo(Status.Code.UNAVAILABLE);
+            await().untilAsserted(() -> assertThat(logs.events().toString()).contains("it does not speak TLS"));
+        }
     }
 
     private Optional<String> handshakeFailureReason(Optional<MutualTls> tls) {

@@ -109,6 +109,7 @@ class CorsTest {
         Reply reply = unsecured.request(method, target, "", FROM_SHOP, CROSS_SITE);
 
         assertThat(reply.status()).isEqualTo(403);
+        assertThat(reply.text()).contains("comes from a page on another site");
         assertThat(corsHeaders(reply)).isEmpty();
         assertThat(unsecured.log.commands()).isEmpty();
     }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -96,6 +97,49 @@ class RouteGuardTest {
                             .status())
                     .isEqualTo(403);
             assertThat(server.log.commands()).isEmpty();
+            assertThat(server.post(GROUP, "m 1\n", ALICE, "Origin: http://test").status())
+                    .isEqualTo(200);
+        }
+    }
+
+    /** The admin and lifecycle APIs are enabled, because their routes otherwise reject every request. */
+    @ParameterizedTest(name = "{0} {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            PUT    | /metrics/job/a                 | ''
+            POST   | /metrics/job/a                 | ''
+            DELETE | /metrics/job/a                 | ''
+            GET    | /ping/job/a                    | ''
+            POST   | /ping/job/a                    | ''
+            PUT    | /ping/job/a                    | ''
+            POST   | /v1/metrics                    | {}
+            PUT    | /api/v1/admin/wipe             | ''
+            POST   | /api/v2/push                   | {"pushes":[{"labels":{"job":"a"},"method":"PUT","body":""}]}
+            DELETE | /api/v2/groups?all=true        | ''
+            DELETE | /api/v2/groups/job/a           | ''
+            DELETE | /api/v2/series/job/a?match=m   | ''
+            POST   | /api/v2/jobs/retire?job=a      | ''
+            POST   | /api/v2/trash/restore?all=true | ''
+            PUT    | /-/quit                        | ''
+            POST   | /-/quit                        | ''
+            """)
+    void acceptsAuthenticatedWriteOnlyFromSameOrigin(String method, String target, String body) throws IOException {
+        try (TestServer server = TestServer.builder()
+                .webConfig(Files.writeString(directory.resolve("web.yml"), USERS))
+                .enableAdminApi()
+                .enableLifecycleApi()
+                .start()) {
+            server.put(GROUP, "m 1\n", ALICE);
+            String type = "Content-Type: " + (body.isEmpty() ? "text/plain" : "application/json");
+
+            Reply rejected = server.request(method, target, body, ALICE, type, "Sec-Fetch-Site: cross-site");
+
+            assertThat(rejected.status()).isEqualTo(403);
+            assertThat(rejected.text()).contains("comes from a page on another site");
+            assertThat(server.log.commands()).hasSize(1);
+
+            Reply accepted = server.request(method, target, body, ALICE, type, "Sec-Fetch-Site: same-origin");
+
+            assertThat(accepted.status()).as(accepted.text()).isIn(200, 202);
         }
     }
 

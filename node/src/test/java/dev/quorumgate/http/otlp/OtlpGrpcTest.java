@@ -25,7 +25,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.TlsChannelCredentials;
 import io.grpc.stub.MetadataUtils;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
@@ -224,11 +223,13 @@ class OtlpGrpcTest {
 
     @Test
     void connectionsCountTowardHttpConnectionLimit() throws IOException {
-        startServer(TestServer.builder().keepAliveConnectionsMax(1));
+        startServer(TestServer.builder().keepAliveConnectionsMax(2));
+        newStub(InsecureChannelCredentials.create()).export(ROWS);
         newStub(InsecureChannelCredentials.create()).export(ROWS);
 
+        // The client may see the closed connection before it reads the reason.
         assertThatThrownBy(() -> newStub(InsecureChannelCredentials.create()).export(ROWS))
-                .isInstanceOf(StatusRuntimeException.class);
+                .hasMessageFindingMatch("too many connections|^UNAVAILABLE");
     }
 
     @Test

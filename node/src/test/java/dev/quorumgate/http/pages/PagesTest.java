@@ -610,7 +610,6 @@ class PagesTest extends SharedServer {
             POST   | /api/v2/push          | Origin: http://evil         | 403
             POST   | /api/v2/push          | Origin: http://test         | 415
             POST   | /api/v2/push          | Origin: null                | 403
-            POST   | /-/quit               | Origin: http://evil         | 403
             POST   | /metrics/job/a        | Origin: http://evil         | 200
             PUT    | /metrics/job/a        | Sec-Fetch-Site: cross-site  | 200
             """)

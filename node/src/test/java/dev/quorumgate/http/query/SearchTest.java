@@ -76,9 +76,10 @@ class SearchTest extends SharedServer {
     @ParameterizedTest
     @ValueSource(strings = {"web", "", "\"\"", "{}", "job!=x"})
     void deletingEverythingNeedsTheAdminApi(String search) throws IOException {
-        assertThat(server.delete(searchUrl(search) + "&expected_count=3&all=true")
-                        .status())
-                .isEqualTo(403);
+        Reply reply = server.delete(searchUrl(search) + "&expected_count=3&all=true");
+
+        assertThat(reply.status()).isEqualTo(403);
+        assertThat(reply.text()).contains("--web.enable-admin-api");
     }
 
     private static String searchUrl(String search) {

@@ -13,6 +13,7 @@ import dev.quorumgate.http.RawConnection;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestCertificates;
 import dev.quorumgate.http.TestServer;
+import dev.quorumgate.http.otlp.OtlpGrpcServer;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,8 +80,10 @@ class TlsTest {
     @MethodSource("handshakes")
     void acceptsOnlyConfiguredVersionsAndCipherSuites(String name, String config, String client, boolean works)
             throws Exception {
-        try (TestServer server = start(TestCertificates.serverTlsConfig("ec") + config)) {
-            assertThat(Curl.canHandshake(server, client)).isEqualTo(works);
+        try (TestServer server = start(TestCertificates.serverTlsConfig("ec") + config);
+                OtlpGrpcServer otlp = server.serveOtlp()) {
+            assertThat(Curl.canHandshake(server.port(), client)).as("web port").isEqualTo(works);
+            assertThat(Curl.canHandshake(otlp.port(), client)).as("OTLP port").isEqualTo(works);
         }
     }
 
@@ -94,9 +97,11 @@ class TlsTest {
                 arguments("1.1 never", "  min_version: TLS10\n", "-tls1_1 -cipher DEFAULT@SECLEVEL=0", false),
                 arguments("1.2 where it is the newest", only12, "-tls1_2", true),
                 arguments("1.3 where it is too new", only12, "-tls1_3", false),
+                arguments("1.3 where it is the oldest", only13, "-tls1_3", true),
                 arguments("1.2 where it is too old", only13, "-tls1_2", false),
                 arguments("a suite that is listed", singleSuite, "-tls1_2 -cipher ECDHE-ECDSA-AES256-GCM-SHA384", true),
                 arguments("a suite that is not", singleSuite, "-tls1_2 -cipher ECDHE-ECDSA-AES128-GCM-SHA256", false),
+                arguments("that suite by default", "", "-tls1_2 -cipher ECDHE-ECDSA-AES128-GCM-SHA256", true),
                 arguments("1.3 whatever suites are listed", singleSuite, "-tls1_3", true));
     }
 
@@ -119,7 +124,7 @@ class TlsTest {
     void acceptsOnlyConfiguredCurves(String curve, boolean works) throws Exception {
         try (TestServer server =
                 start(TestCertificates.serverTlsConfig("rsa") + "  curve_preferences: [CurveP384]\n")) {
-            assertThat(Curl.canHandshake(server, "-curves " + curve)).isEqualTo(works);
+            assertThat(Curl.canHandshake(server.port(), "-curves " + curve)).isEqualTo(works);
         }
     }
 
@@ -136,7 +141,7 @@ class TlsTest {
 
             Curl.Result result = Curl.get(server, "/-/healthy", options);
 
-            assertThat(result.output().equals("OK 200 2")).as(result.toString()).isEqualTo(works);
+            assertThat(result.output()).as(result.toString()).startsWith(works ? "OK 200 2" : " 000 ");
         }
     }
 
@@ -154,6 +159,7 @@ class TlsTest {
                         casesForPolicy(verified + names + "[other, 'ops@example.org']", false, true, false, false),
                         casesForPolicy(verified + names + "['::1']", false, true, false, false),
                         casesForPolicy(verified + names + "['spiffe://example/batch']", false, true, false, false),
+                        casesForPolicy(verified + names + "[batch.example]", false, true, false, false),
                         casesForPolicy(verified + names + "[batch.example.org]", false, false, false, false),
                         casesForPolicy(
                                 "client_auth_type: VerifyClientCertIfGiven" + ca + names + "[other]",

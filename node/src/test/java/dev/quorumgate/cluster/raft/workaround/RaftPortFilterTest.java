@@ -71,7 +71,7 @@ class RaftPortFilterTest {
 
         assertThatThrownBy(() ->
                         AdminProtocolServiceGrpc.newBlockingStub(connect()).groupList(request))
-                .hasMessageStartingWith("PERMISSION_DENIED");
+                .hasMessage("PERMISSION_DENIED: this port serves replication between members only");
     }
 
     @Test
