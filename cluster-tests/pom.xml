@@ -83,6 +83,9 @@
   </dependencies>
 
   <properties>
+    <!-- This module has only tests, and therefore no artifact. -->
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
     <gson.version>2.15.0</gson.version>
     <client.exporter.version>1.5.1</client.exporter.version>
     <client.simpleclient.version>0.16.0</client.simpleclient.version>
