@@ -105,6 +105,7 @@ class AlarmTest {
         assertAlarm(cli, "n1", "CORRUPT");
         Cli.Result rejectedClear = cli.run("alarm", "clear");
         assertThat(rejectedClear.exitCode()).as(rejectedClear.toString()).isEqualTo(REFUSED);
+        assertThat(rejectedClear.err()).contains("still exists");
 
         ClusterNode fresh = run.cluster().startSingle("fresh");
         Cli freshCli = Cli.of(run, List.of(fresh.address().admin()));
@@ -146,6 +147,7 @@ class AlarmTest {
         assertAlarm(cli, divergedNode.name(), "DIVERGED");
         Cli.Result rejectedClear = cli.run("alarm", "clear");
         assertThat(rejectedClear.exitCode()).as(rejectedClear.toString()).isEqualTo(REFUSED);
+        assertThat(rejectedClear.err()).contains("still exists");
 
         cli.runChecked("drain", divergedNode.name());
         assertReplacementRepairs(run, cluster, divergedNode);

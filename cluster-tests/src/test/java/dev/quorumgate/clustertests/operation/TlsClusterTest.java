@@ -7,16 +7,19 @@ import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.RaftPort;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.proxy.LoadBalancer;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
+import dev.quorumgate.common.tls.MutualTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -81,8 +84,10 @@ public class TlsClusterTest {
         load.awaitMorePushes(PUSHES);
 
         operatorCli(cluster, next, "olga").runChecked("status", LONG_TIMEOUT);
-        assertThat(operatorCli(cluster, old, "olga").run("status", LONG_TIMEOUT).exitCode())
-                .isEqualTo(AUTHENTICATION);
+        // The client must trust the new CA, or it would reject the node before the node can reject it.
+        Cli outdated = operatorCli(cluster, old, "olga")
+                .withEnv("QUORUMGATE_TLS_CA_FILE", next.ca().toString());
+        assertAuthenticationFails(outdated.run("status", LONG_TIMEOUT), "does not accept this node's certificate");
         scenario.stopAndVerify();
     }
 
@@ -92,12 +97,13 @@ public class TlsClusterTest {
         Certificates members = Certificates.create(run.directory("members"), "n1", "n2", "n3", "n4");
         Certificates operators = Certificates.create(run.directory("operators"), "n1", "n2", "n3", "n4", "olga");
         operators.issue(-1, "expired");
-        Certificates untrusted = Certificates.create(run.directory("strange"), "n2", "olga");
+        Certificates untrusted = Certificates.create(run.directory("strange"), "n1", "n2", "olga");
         TestCluster cluster = startTlsCluster(run, members, operators);
         Cli olga = operatorCli(cluster, operators, "olga");
 
         assertAdminCommandsSucceed(cluster, olga);
         assertOperatorsNeedCertificate(cluster, operators, untrusted);
+        assertRaftPortAcceptsOnlyMembers(cluster.leader(), members, List.of(operators, untrusted));
         assertNodesJoin(run, cluster, olga, members, operators);
         assertMembersNeedCertificate(run, cluster, members, untrusted);
     }
@@ -140,6 +146,7 @@ public class TlsClusterTest {
         assertAuthenticationFails(
                 operatorCli(cluster, untrusted, "olga").run("status", LONG_TIMEOUT), "is not signed by a CA in");
         assertThat(plaintextCli.run("status").exitCode()).isIn(UNREACHABLE, AUTHENTICATION);
+        awaitLogMessageOnAnyNode(cluster, "it does not speak TLS");
         awaitLogMessageOnAnyNode(cluster, "the certificate of CN=olga, issued by CN=test authority");
         awaitLogMessageOnAnyNode(cluster, "the certificate of CN=expired expired on ");
         awaitLogMessageOnAnyNode(cluster, "this port needs a client certificate");
@@ -154,6 +161,24 @@ public class TlsClusterTest {
         Await.until(
                 "a node's log says '" + message + "'",
                 () -> cluster.allNodes().stream().anyMatch(node -> node.log().contains(message)));
+    }
+
+    private static void assertRaftPortAcceptsOnlyMembers(
+            ClusterNode node, Certificates members, List<Certificates> otherCas) throws Exception {
+        assertThat(RaftPort.accepts(node, loadNodeCredentials(members, members)))
+                .isTrue();
+        assertThat(RaftPort.accepts(node, MutualTls.loadForClient(members.ca(), Optional.empty())))
+                .isFalse();
+        for (Certificates issuer : otherCas) {
+            assertThat(RaftPort.accepts(node, loadNodeCredentials(members, issuer)))
+                    .as("%s", issuer.ca())
+                    .isFalse();
+        }
+    }
+
+    private static MutualTls loadNodeCredentials(Certificates trusted, Certificates issuer) throws IOException {
+        return MutualTls.loadForClient(
+                trusted.ca(), Optional.of(new MutualTls.KeyPairFiles(issuer.certificate("n1"), issuer.key("n1"))));
     }
 
     private static void assertNodesJoin(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.quorumgate.clustertests.harness.Await;
+import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
@@ -128,12 +129,10 @@ class RollingUpgradeTest {
         cluster.cli().runChecked("leader", "transfer", "n1");
         assertThat(cluster.node("n1").gateway().get("/ping/job/cron").status()).isEqualTo(200);
 
-        assertThat(cluster.cli()
-                        .runWithInput(
-                                "rules: [{match: '{}', aggregate: true, gauges: sum_recent}]", "rules", "apply", "-")
-                        .exitCode())
-                .as("n3 cannot read this mode")
-                .isEqualTo(5);
+        Cli.Result unsupported = cluster.cli()
+                .runWithInput("rules: [{match: '{}', aggregate: true, gauges: sum_recent}]", "rules", "apply", "-");
+        assertThat(unsupported.exitCode()).as("n3 cannot read this mode").isEqualTo(5);
+        assertThat(unsupported.err()).contains("a member runs an earlier version");
 
         restart(cluster, cluster.node("n2"), older);
         cluster.awaitEqualStates();
