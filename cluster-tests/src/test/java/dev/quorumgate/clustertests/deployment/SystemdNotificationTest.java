@@ -14,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -35,7 +34,6 @@ class SystemdNotificationTest {
                 print(listener.recv(4096).decode().replace("\\n", " "), flush=True)
             """;
 
-    @Tag("long")
     @Test
     void notifiesReadyDuringBootstrapButAwaitsQuorumOnRestart(TestRun run) throws Exception {
         assumeTrue(

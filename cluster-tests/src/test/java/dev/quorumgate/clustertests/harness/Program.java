@@ -17,7 +17,12 @@ public interface Program {
 
     /** Returns Quorumgate with the given maximum heap size instead of the default 256 MiB. */
     static Program withHeap(String size) {
-        return new QuorumgateProgram(List.of("-Xmx" + size));
+        return withOptions("-Xmx" + size);
+    }
+
+    /** Returns Quorumgate with JVM options that override the defaults. */
+    static Program withOptions(String... options) {
+        return new QuorumgateProgram(List.of(options));
     }
 
     /** Returns a program that runs the {@code main} method of a test class. */

@@ -64,6 +64,22 @@ class FirstNodeDiskLossTest {
         first.recreateWithoutData(run, "lost").startAndAssertUnavailable();
     }
 
+    /** Unlike the other tests, this one does not depend on how soon the old cluster contacts the node. */
+    @Test
+    void emptyNodeWaitsForOldClusterAndThenRejectsRequests(TestRun run) throws Exception {
+        Node first = Node.createStandalone(run, "n1");
+        first.start();
+        assertThat(first.gateway.push(PUSH, "saved 1\n").status()).isEqualTo(200);
+        Node.startJoining(run, "n2", first).addAsVoterVia(first);
+        Node lost = first.recreateWithoutData(run, "lost");
+
+        lost.process.start();
+
+        lost.process.log().awaitMessage("waiting for members that may already know this node");
+        lost.process.log().awaitMessage("this node is rejecting pushes: cluster ");
+        lost.assertUnavailable();
+    }
+
     private record Node(TestRun run, String name, NodeAddress address, NodeProcess process, Gateway gateway) {
         static Node createStandalone(TestRun run, String name) {
             return of(run, name, name, NodeAddress.onLoopback(), List.of());
@@ -116,6 +132,10 @@ class FirstNodeDiskLossTest {
         void startAndAssertUnavailable() throws Exception {
             process.start();
             Await.until(name + " listens", this::isListening);
+            assertUnavailable();
+        }
+
+        void assertUnavailable() throws Exception {
             Response push = gateway.push(PUSH, "saved 2\n");
             assertThat(push.status()).as(push.text()).isEqualTo(503);
             assertThat(push.text()).contains("has this node, n1, as a member").contains("--cluster.join=");

@@ -1,7 +1,5 @@
 package dev.quorumgate.clustertests.ratisonly;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -34,7 +32,6 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.TimeDuration;
-import org.slf4j.LoggerFactory;
 
 /**
  * A minimal gateway built on Ratis. It supports the flags and paths that the stale-read tests use, and serves scrapes
@@ -60,7 +57,6 @@ public final class RatisOnlyNode {
     }
 
     public static void main(String[] arguments) throws IOException {
-        ((Logger) LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME)).setLevel(Level.WARN);
         List<RaftPeer> peers = Arrays.stream(
                         flagValue(arguments, "cluster.initial-members").split(",", -1))
                 .map(RatisOnlyNode::parsePeer)

@@ -1,0 +1,125 @@
+package dev.quorumgate.clustertests.wiring;
+
+import static dev.quorumgate.clustertests.wiring.Nodes.awaitAlarm;
+import static dev.quorumgate.clustertests.wiring.Nodes.push;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.clustertests.harness.Await;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Directories;
+import dev.quorumgate.clustertests.harness.Program;
+import dev.quorumgate.clustertests.harness.Response;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
+import dev.quorumgate.clustertests.storage.FileCorruption;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: a node starts its monitors. {@code StorageFailureTest} covers the disk space monitor.
+ *
+ * <p>Method: causes one real fault for each monitor.
+ */
+@ClusterTest
+class MonitorsTest {
+    @Test
+    void fullHeapRejectsPushes(TestRun run) throws Exception {
+        ClusterNode node = run.cluster().program(Program.withHeap("64m")).startSingle("n1");
+        String body = "m{text=\"" + "x".repeat(256 << 10) + "\"} 1\n";
+        AtomicInteger groups = new AtomicInteger();
+
+        Await.until(
+                "a push is rejected",
+                () -> node.gateway()
+                        .push("/job/j" + groups.incrementAndGet(), body)
+                        .text()
+                        .contains("the memory of n1 is nearly full"));
+
+        assertThat(groups).hasValueGreaterThan(10);
+    }
+
+    @Test
+    void slowAndHungDisksRaiseAlarms(TestRun run) throws Exception {
+        FaultyDisks disks = FaultyDisks.create(run);
+        ClusterNode node = disks.installIn(run.cluster()).startSingle("n1");
+
+        disks.slowDown(node, Duration.ofMillis(110));
+        for (int i = 0; i < 20; i++) {
+            push(node, "/job/a", "m 1\n");
+        }
+        awaitAlarm(node, Alarm.Kind.SLOW_DISK);
+
+        disks.heal(node);
+        disks.hang(node);
+        CompletableFuture<Response> blocked = node.gateway().pushAsync("/job/a", "m 2\n");
+        awaitAlarm(node, Alarm.Kind.IMPAIRED);
+        blocked.cancel(true);
+    }
+
+    @Test
+    void reportsWhyMemberExitedAndCorruptSnapshotThatItWouldReceive(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster()
+                .flags("--raft.snapshot-log-size=256KiB", TestCluster.LONG_ELECTION_TIMEOUT)
+                .start();
+        ClusterNode leader = cluster.leader();
+        InProcessCli cli = InProcessCli.of(leader);
+        ClusterNode failed = cluster.followers().get(0);
+
+        Directories.delete(failed.storage());
+        failed.process().awaitExit();
+        assertThat(cli.runChecked("status", "-o", "json").out()).contains("was deleted while this node was running");
+
+        Random random = new Random(1);
+        for (int i = 0; i < 130; i++) {
+            byte[] incompressible = new byte[3 << 10];
+            random.nextBytes(incompressible);
+            push(leader, "/job/a", "m{text=\"" + HexFormat.of().formatHex(incompressible) + "\"} 1\n");
+        }
+        cli.runChecked("snapshot", "create", leader);
+        FileCorruption.invertByte(FileCorruption.findNewestFile(leader.storage().resolve("raft"), ".*\\.sst"), 0);
+        awaitAlarm(leader, Alarm.Kind.CORRUPT);
+    }
+
+    /** Both voters are running, but the one with a hung disk cannot store its vote. */
+    @Test
+    void failingElectionMakesNodeUnhealthy(TestRun run) throws Exception {
+        FaultyDisks disks = FaultyDisks.create(run);
+        TestCluster cluster = disks.installIn(run.cluster().nodes(2)).start();
+        ClusterNode node = cluster.leader();
+
+        disks.hang(cluster.nodesExcept(node).get(0));
+        node.kill();
+        node.start();
+
+        awaitAlarm(node, Alarm.Kind.NO_LEADER);
+        Await.until(
+                "the node is unhealthy", () -> node.gateway().get("/-/healthy").status() == 503);
+        assertThat(node.gateway().nodeMetrics().valueOf("quorumgate_raft_leaderless_reachable_voters"))
+                .isEqualTo(2);
+    }
+
+    /** Without periodic reads, an idle node's last confirmation would be older than the limit. */
+    @Test
+    void idleNodeServesStaleScrapeAfterLosingQuorum(TestRun run) throws Exception {
+        int stalenessSeconds = 8;
+        TestCluster cluster = run.cluster()
+                .nodes(2)
+                .flags("--scrape.max-staleness=" + stalenessSeconds + "s", "--scrape.timeout=1s")
+                .start();
+        Await.until(Instant.now().plusSeconds(stalenessSeconds));
+
+        cluster.node("n2").kill();
+
+        Response scrape = cluster.node("n1").gateway().scrapePushed();
+        Nodes.requireOk(scrape);
+        assertThat(scrape.header("Quorumgate-Stale")).isEqualTo("1");
+    }
+}
