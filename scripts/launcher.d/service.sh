@@ -9,7 +9,8 @@ has_service() { [[ -e $service_flags || -e $service_variables ]]; }
 # Exports the variables whose names match a pattern. With a second argument, it reports the lines that systemd ignores.
 # The file is no script: systemd expands nothing, and a value may have spaces.
 read_service_variables() {
-  local line next name value assignment='^[[:space:]]*([[:alpha:]_][[:alnum:]_]*)[[:space:]]*=[[:space:]]*(.*[^[:space:]])?[[:space:]]*$'
+  local letters=ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz # ranges and classes depend on the locale
+  local line next name value assignment="^[[:space:]]*([${letters}_][${letters}0123456789_]*)[[:space:]]*=[[:space:]]*(.*[^[:space:]])?[[:space:]]*\$"
   local open_quote="^(\"[^\"]*|'[^']*)\$"
   [[ -r $service_variables ]] || return 0
   while IFS= read -r line || [[ -n $line ]]; do

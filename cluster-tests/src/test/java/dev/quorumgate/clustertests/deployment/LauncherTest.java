@@ -247,7 +247,8 @@ class LauncherTest {
 
     @Test
     void configCheckReadsServiceSettingsInTurkishLocale() throws Exception {
-        List<String> variables = new ArrayList<>(writeServiceSettings("QUORUMGATE_LIMIT_GROUPS=7\n"));
+        List<String> variables =
+                new ArrayList<>(writeServiceSettings("QUORUMGATE_CLUSTER_NODE_İD=a\nQUORUMGATE_LIMIT_GROUPS=7\n"));
         variables.addAll(TurkishLocale.compile(parent));
 
         assertThat(runLauncher(variables, parent, "serve", "--check=config"))
