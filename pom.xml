@@ -81,6 +81,7 @@
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
     <!-- To run what fuzzing found needs no instrumentation, which would slow down all tests after it. -->
     <jazzer.hooks>false</jazzer.hooks>
+    <tests.timeouts>enabled</tests.timeouts>
     <!-- Tags of the tests to leave out; empty for none. -->
     <tests.excluded>long</tests.excluded>
     <!-- The tags of the tests that scripts/test runs without options. -->
@@ -399,6 +400,7 @@
             </environmentVariables>
             <systemPropertyVariables>
               <jazzer.hooks>${jazzer.hooks}</jazzer.hooks>
+              <junit.jupiter.execution.timeout.mode>${tests.timeouts}</junit.jupiter.execution.timeout.mode>
             </systemPropertyVariables>
           </configuration>
         </plugin>
@@ -696,6 +698,8 @@
       </activation>
       <properties>
         <jazzer.hooks>true</jazzer.hooks>
+        <!-- Fuzzing takes as long as the default timeout. -->
+        <tests.timeouts>disabled</tests.timeouts>
       </properties>
     </profile>
   </profiles>
