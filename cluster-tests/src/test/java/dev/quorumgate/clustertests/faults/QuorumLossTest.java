@@ -42,7 +42,9 @@ class QuorumLossTest {
         assertThat(survivor.gateway().push(GROUP, "last_success 1\n").status()).isEqualTo(200);
         killAllBut(survivor, cluster);
         // An earlier push might be forwarded to the former leader, which would leave its outcome unknown.
-        Await.until("it has no known leader", () -> !survivor.gateway().isReady());
+        Await.until(
+                "it has no known leader",
+                () -> survivor.gateway().nodeMetrics().valueOf("quorumgate_raft_has_leader") == 0);
 
         Response push = survivor.gateway().push(GROUP, "last_success 2\n");
 

@@ -11,6 +11,8 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -80,6 +82,17 @@ class FirstNodeDiskLossTest {
         lost.assertUnavailable();
     }
 
+    @Test
+    void emptyNodeThatOthersMayKnowWaitsBeforeItStartsRaft(TestRun run) throws Exception {
+        Node first = Node.createStandalone(run, "n1");
+
+        first.start();
+
+        assertThat(Duration.between(
+                        first.timeOfLogLine("waiting for members that may"), first.timeOfLogLine("loaded the store")))
+                .isGreaterThan(Duration.ofMillis(1900));
+    }
+
     private record Node(TestRun run, String name, NodeAddress address, NodeProcess process, Gateway gateway) {
         static Node createStandalone(TestRun run, String name) {
             return of(run, name, name, NodeAddress.onLoopback(), List.of());
@@ -133,6 +146,14 @@ class FirstNodeDiskLossTest {
             process.start();
             Await.until(name + " listens", this::isListening);
             assertUnavailable();
+        }
+
+        Instant timeOfLogLine(String text) {
+            String line = process.log().lines().stream()
+                    .filter(each -> each.contains(text))
+                    .findFirst()
+                    .orElseThrow();
+            return Instant.parse(line.substring("ts=".length(), line.indexOf(' ')));
         }
 
         void assertUnavailable() throws Exception {

@@ -59,6 +59,9 @@ class LeaderTasksTest {
         cli.applyRules(run, "rules: [{match: 'job=\"brief\"', expire_after: 1s}]");
 
         Await.until("the group has expired", () -> !scrape(node).contains("brief_metric"));
+        Await.until(
+                "the group is counted",
+                () -> node.gateway().nodeMetrics().valueOf("quorumgate_groups_expired_total") > 0);
     }
 
     @Test

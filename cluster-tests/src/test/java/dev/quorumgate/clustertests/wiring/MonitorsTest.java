@@ -15,6 +15,7 @@ import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import dev.quorumgate.clustertests.storage.FileCorruption;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -24,7 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /**
- * Goal: a node starts its monitors. {@code StorageFailureTest} covers the disk space monitor.
+ * Goal: a node starts its monitors.
  *
  * <p>Method: causes one real fault for each monitor.
  */
@@ -44,6 +45,21 @@ class MonitorsTest {
                         .contains("the memory of n1 is nearly full"));
 
         assertThat(groups).hasValueGreaterThan(10);
+    }
+
+    @Test
+    void lowDiskSpaceRejectsPushesAndCompactsLog(TestRun run) throws Exception {
+        long freeBytes = Files.getFileStore(run.directory("disk")).getUsableSpace();
+        ClusterNode node = run.cluster()
+                .flags("--storage.reserve=" + (freeBytes * 3 / 2 >> 20) + "MiB")
+                .startSingle("n1");
+
+        awaitAlarm(node, Alarm.Kind.NOSPACE);
+
+        Await.until(
+                "a push is rejected",
+                () -> node.gateway().push("/job/a", "m 1\n").status() == 507);
+        node.log().awaitMessage("deleted the log before the newest snapshot");
     }
 
     @Test

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Goal: a node runs each step of a graceful shutdown.
  *
- * <p>Method: the shutdown delay is either zero or longer than the test, so that no result depends on timing.
+ * <p>Method: no result depends on how long a step takes, only on the order of the steps.
  */
 @ClusterTest
 class ShutdownStepsTest {
@@ -29,6 +29,20 @@ class ShutdownStepsTest {
 
         assertThat(leader.process().awaitExit()).isZero();
         assertThat(leader.log().lines()).anyMatch(line -> line.contains("transferred leadership to"));
+    }
+
+    @Test
+    void leaderTransfersLeadershipDuringShutdownDelay(TestRun run) throws Exception {
+        ClusterNode leader = run.cluster()
+                .nodes(2)
+                .flags("--shutdown.delay=6s", TestCluster.LONG_ELECTION_TIMEOUT)
+                .start()
+                .leader();
+
+        leader.process().terminate();
+
+        // The transfer after the delay logs a different message.
+        leader.log().awaitMessage("msg=\"transferring leadership\"");
     }
 
     @Test

@@ -112,23 +112,20 @@ class StartupStepsTest {
         assertThat(scrape(node)).contains(Fixtures.BACKUP_SAMPLE);
     }
 
-    /** After the file's validation, a named pipe takes its place, so that the import blocks until the test writes. */
+    /** A named pipe in place of a temporary file blocks the importing member just before it finishes. */
     @Test
     void holdsRequestsUntilRestartedMemberHasImportedPersistenceFile(TestRun run) throws Exception {
-        Path file =
-                Files.copy(Fixtures.PUSHGATEWAY_FILE, run.directory("volume").resolve("pushgateway.data"));
         TestCluster cluster = run.cluster()
                 .nodes(2)
                 .nodeFlags("n1", "--persistence.file=missing", "--scrape.timeout=1s", "--push.timeout=1s")
-                .nodeFlags("n2", "--persistence.file=" + file)
+                .nodeFlags("n2", "--persistence.file=" + Fixtures.PUSHGATEWAY_FILE)
                 .build();
         ClusterNode waiting = cluster.node("n1");
         ClusterNode importing = cluster.node("n2");
-        startAlone(importing);
-        importing.kill();
-        startAlone(importing);
-        Files.delete(file);
-        Shell.runChecked(List.of("mkfifo", file.toString()));
+        importing.start();
+        importing.log().awaitMessage("bootstrap is waiting for");
+        Path pipe = importing.storage().resolve("takeover.next");
+        Shell.runChecked(List.of("mkfifo", pipe.toString()));
 
         waiting.start();
 
@@ -137,16 +134,14 @@ class StartupStepsTest {
         assertThat(waiting.gateway().scrapePushed().text()).contains(reason);
         assertThat(waiting.gateway().push("/job/early", "m 1\n").text()).contains(reason);
 
-        Shell.runChecked(List.of("cp", Fixtures.PUSHGATEWAY_FILE.toString(), file.toString()));
+        importing.kill();
+        Files.delete(pipe);
+        importing.start();
 
+        importing.log().awaitMessage("migrated the Pushgateway's persistence file");
         Await.until(
                 "the metric is served",
                 () -> waiting.gateway().scrapePushed().text().contains(Fixtures.PUSHGATEWAY_SAMPLE));
-    }
-
-    private static void startAlone(ClusterNode node) throws Exception {
-        node.start();
-        node.log().awaitMessage("bootstrap is waiting for");
     }
 
     @Test
