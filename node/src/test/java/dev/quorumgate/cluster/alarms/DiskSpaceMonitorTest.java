@@ -76,6 +76,17 @@ class DiskSpaceMonitorTest {
         assertThat(actions).hasSize(3);
     }
 
+    /** Amazon EFS reports about 8 EiB. */
+    @Test
+    void elasticFileSystemIsNeverFull() {
+        for (long bytes : List.of(Long.MAX_VALUE, Long.MAX_VALUE - (1L << 40), Long.MAX_VALUE / 3)) {
+            checkWithFreeSpace(bytes, 20);
+        }
+
+        assertThat(actions).isEmpty();
+        assertThat(registry.activeAlarms()).isEmpty();
+    }
+
     @Test
     void raisesAlarmBelowReserveUntilSpaceStaysFree() {
         checkWithFreeSpace(RESERVE, 1);
