@@ -237,6 +237,25 @@ class RaftNodeTest {
     }
 
     @Test
+    void storesEntryAboveDefaultQueueLimitOfRatis() throws Exception {
+        node.close();
+        node = startNode(new TestSettings(TestSettings.member("n1"), storage)
+                .commandBytesMax(70 << 20)
+                .build());
+        read();
+        byte[] large = CommandCodec.encode(
+                List.of(CommandCodec.encode(TestPushes.failure(TestPushes.key("a"), "x".repeat(65 << 20)))));
+
+        ProposeResult result = node.propose(
+                        new Proposal(new Proposal.Id(Proposal.newClientId(), 1), large), Duration.ZERO)
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+
+        assertThat(large.length).isGreaterThan(64 << 20);
+        assertThat(result).isInstanceOf(ProposeResult.Applied.class);
+        assertThat(faults).isEmpty();
+    }
+
+    @Test
     void rejectsOversizedEntryAndKeepsLeadership() throws Exception {
         byte[] large = CommandCodec.encode(
                 List.of(CommandCodec.encode(TestPushes.failure(TestPushes.key("a"), "x".repeat(20 << 20)))));
@@ -363,10 +382,13 @@ class RaftNodeTest {
     }
 
     private RaftNode startNode(long snapshotEntries, long snapshotLogBytes) throws IOException {
-        RaftSettings settings = new TestSettings(TestSettings.member("n1"), storage)
+        return startNode(new TestSettings(TestSettings.member("n1"), storage)
                 .snapshotEntries(snapshotEntries)
                 .snapshotLogBytes(snapshotLogBytes)
-                .build();
+                .build());
+    }
+
+    private RaftNode startNode(RaftSettings settings) throws IOException {
         Clock clock = new Clock() {
             @Override
             public Instant instant() {

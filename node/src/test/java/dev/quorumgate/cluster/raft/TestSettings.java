@@ -19,6 +19,7 @@ public final class TestSettings {
     private Optional<InitialMembers> initialMembers;
     private RaftSettings.JoinState joinState = RaftSettings.JoinState.MEMBER;
     private Duration electionTimeout = Duration.ofMillis(500);
+    private int commandBytesMax = 1 << 20;
     private long snapshotEntries = 20_000;
     private long snapshotLogBytes = 64 << 20;
 
@@ -60,6 +61,11 @@ public final class TestSettings {
         return this;
     }
 
+    public TestSettings commandBytesMax(int bytes) {
+        commandBytesMax = bytes;
+        return this;
+    }
+
     public RaftSettings build() {
         return new RaftSettings(
                 self,
@@ -70,7 +76,7 @@ public final class TestSettings {
                 self.raftPort(),
                 Optional.empty(),
                 storage,
-                1 << 20,
+                commandBytesMax,
                 REQUEST_TIMEOUT,
                 REQUEST_TIMEOUT,
                 electionTimeout,
