@@ -3,9 +3,10 @@ package dev.quorumgate.cluster.peer;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.common.grpc.RpcServer;
+import dev.quorumgate.proto.peer.CurrentTermReply;
+import dev.quorumgate.proto.peer.CurrentTermRequest;
 import dev.quorumgate.proto.peer.PeerServiceGrpc;
 import dev.quorumgate.proto.peer.ReportRequest;
 import io.grpc.Context;
@@ -18,18 +19,34 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
 class PeerClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
+    private final CompletableFuture<StreamObserver<?>> receivedCall = new CompletableFuture<>();
+
     @Test
     void verificationResultRpcSurvivesCallerCancellation() throws Exception {
-        CompletableFuture<StreamObserver<dev.quorumgate.proto.admin.NodeReport>> receivedCall =
-                new CompletableFuture<>();
+        assertSurvivesCancellation((client, peer) -> client.sendVerificationResult(peer, true, 7, TIMEOUT));
+    }
+
+    /** One quorum check serves all waiting reads, and may start on the thread of a read that is finishing. */
+    @Test
+    void quorumCheckSurvivesCallerCancellation() throws Exception {
+        assertSurvivesCancellation((client, peer) -> client.currentTerm(peer, TIMEOUT));
+    }
+
+    private void assertSurvivesCancellation(BiFunction<PeerClient, Member, CompletableFuture<?>> rpc) throws Exception {
         PeerServiceGrpc.PeerServiceImplBase node = new PeerServiceGrpc.PeerServiceImplBase() {
             @Override
             public void report(ReportRequest request, StreamObserver<dev.quorumgate.proto.admin.NodeReport> observer) {
+                receivedCall.complete(observer);
+            }
+
+            @Override
+            public void currentTerm(CurrentTermRequest request, StreamObserver<CurrentTermReply> observer) {
                 receivedCall.complete(observer);
             }
         };
@@ -40,10 +57,8 @@ class PeerClientTest {
             Member peer = new Member("n2", "127.0.0.1", 1, server.port());
             Context.CancellableContext call = Context.current().withCancellation();
 
-            CompletableFuture<NodeReport> response =
-                    call.call(() -> client.sendVerificationResult(peer, true, 7, TIMEOUT));
-            StreamObserver<dev.quorumgate.proto.admin.NodeReport> observer =
-                    receivedCall.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            CompletableFuture<?> response = call.call(() -> rpc.apply(client, peer));
+            StreamObserver<?> observer = receivedCall.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
             call.cancel(null);
             observer.onError(Status.NOT_FOUND.asRuntimeException());
 
