@@ -62,6 +62,7 @@ public final class NodeTls implements Closeable {
         } catch (IOException e) {
             throw new IOException(flag + ": " + e.getMessage(), e);
         }
+        tls.keepValidForHost(host);
         if (!tls.isValidForHost(host)) {
             logger.warn(
                     "{}: the certificate in '{}' is not valid for '{}', this node's advertised host: other nodes will reject it",

@@ -36,6 +36,7 @@ public final class ReloadingTls implements Closeable {
     private volatile Supplier<CertificateChain> currentChain;
     private volatile PeerTrustManager.CaFile caCerts;
     private volatile Optional<String> reloadError = Optional.empty();
+    private volatile Optional<String> advertisedHost = Optional.empty();
 
     private ReloadingTls(PemFiles files) throws IOException {
         this.files = files;
@@ -94,6 +95,14 @@ public final class ReloadingTls implements Closeable {
         return AlternativeNames.isValidForHost(certificate(), host);
     }
 
+    /**
+     * Makes reloads reject a certificate that lacks {@code host}, unless the certificate in use lacks it too. Such a
+     * certificate works if clients use another name, and must remain renewable.
+     */
+    public void keepValidForHost(String host) {
+        advertisedHost = Optional.of(host);
+    }
+
     /** Starts watching the files for changes and the certificate for expiry, until {@link #close}. */
     public void startWatching() {
         thread.schedulePeriodically(FileWatcher.PERIOD_MILLIS, this::pollFiles);
@@ -144,6 +153,12 @@ public final class ReloadingTls implements Closeable {
         } catch (CertificateException e) {
             throw new IOException(
                     "file '" + files.certificate() + "' would be rejected by all other nodes: " + e.getMessage(), e);
+        }
+        Optional<String> lostHost =
+                advertisedHost.filter(host -> isValidForHost(host) && !AlternativeNames.isValidForHost(chain[0], host));
+        if (lostHost.isPresent()) {
+            throw new IOException("the certificate in '" + files.certificate() + "' is not valid for '" + lostHost.get()
+                    + "', this node's advertised host, so other nodes would reject it");
         }
         credentials.installIn(keys);
         currentChain = newChain;

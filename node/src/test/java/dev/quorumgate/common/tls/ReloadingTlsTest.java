@@ -80,6 +80,34 @@ class ReloadingTlsTest {
     }
 
     @Test
+    void rejectsRenewedCertificateThatLacksAdvertisedHost() throws IOException {
+        ReloadingTls tls = ReloadingTls.open(ca.pemFiles("n1"));
+        tls.keepValidForHost("h1.example");
+
+        ca.issueCertificates(30, "n1=other.example");
+        pollFilesTwice(tls);
+        assertThat(tls.reloadError().orElseThrow()).contains("is not valid for 'h1.example'");
+        assertThat(tls.isValidForHost("h1.example")).isTrue();
+
+        ca.issueCertificates(30, "n1=other.example,h1.example");
+        pollFilesTwice(tls);
+        assertThat(tls.reloadError()).isEmpty();
+        assertThat(tls.isValidForHost("other.example")).isTrue();
+    }
+
+    /** Startup only warns about such a certificate, which is enough for a single node. */
+    @Test
+    void renewsCertificateThatNeverHadAdvertisedHost() throws IOException {
+        ReloadingTls tls = ReloadingTls.open(ca.pemFiles("n1"));
+        tls.keepValidForHost("unlisted.example");
+
+        ca.issueCertificates(30, "n1=other.example");
+        pollFilesTwice(tls);
+
+        assertThat(tls.isValidForHost("other.example")).isTrue();
+    }
+
+    @Test
     void keepsOldCertificateWhileNewFilesAreInvalid() throws IOException {
         PemFiles files = ca.pemFiles("n1");
         ReloadingTls tls = ReloadingTls.open(files);
