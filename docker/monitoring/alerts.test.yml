@@ -252,18 +252,20 @@ tests:
         eval_time: 80m
         exp_samples:
           - {labels: 'ALERTS{alertname="QuorumgateNodeCutOff", alertstate="firing", severity="warning", job="quorumgate-nodes", instance="n3"}', value: 1}
-  - name: a member does not keep up
-    interval: 1m
+  - name: a member is stuck, although it lacks only one entry; another one has just caught up after a restart
+    interval: 15s
     input_series:
-      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
-      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
-      - {series: 'quorumgate_raft_follower_lag_entries{job="quorumgate-nodes", instance="n1", member="n2"}', values: '200x100'}
-      - {series: 'quorumgate_raft_follower_lag_entries{job="quorumgate-nodes", instance="n1", member="n3"}', values: '0x30 5000+5000x70'}
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x40'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x40'}
+      - {series: 'quorumgate_raft_member_replicating{job="quorumgate-nodes", instance="n1", member="n2"}', values: '1 0 0 0 0 1x35'}
+      - {series: 'quorumgate_raft_follower_silence_seconds{job="quorumgate-nodes", instance="n1", member="n2"}', values: '0 11 26 41 0 0x35'}
+      - {series: 'quorumgate_raft_member_replicating{job="quorumgate-nodes", instance="n1", member="n3"}', values: '1x19 0x20'}
+      - {series: 'quorumgate_raft_follower_silence_seconds{job="quorumgate-nodes", instance="n1", member="n3"}', values: '0x40'}
     promql_expr_test:
-      - {expr: ALERTS, eval_time: 29m, exp_samples: []}
-      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 34m, exp_samples: []}
+      - {expr: 'ALERTS{alertstate="firing"}', eval_time: 1m, exp_samples: []}
+      - {expr: ALERTS, eval_time: 4m, exp_samples: []}
       - expr: ALERTS{alertstate="firing"}
-        eval_time: 80m
+        eval_time: 6m
         exp_samples:
           - {labels: 'ALERTS{alertname="QuorumgateMemberLagging", alertstate="firing", severity="warning", job="quorumgate-nodes", member="n3"}', value: 1}
   - name: elections follow one another; the two at the start are no news

@@ -67,7 +67,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Quorumgate cannot tolerate another failure.
-          description: The cluster has only just enough voters for quorum, because members are down or are non-voters. The next failure stops pushes and scrapes.
+          description: The cluster has only just enough voters for quorum, because members are down, lagging, or non-voters. The next failure stops pushes and scrapes.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateQuorumAtRisk.md'
       - alert: QuorumgateTargetDown
         expr: up{job=~"pushed|quorumgate.*"} == 0
@@ -86,11 +86,14 @@ groups:
           description: The node returns 503 for pushes and scrapes. Load balancers that check /-/ready use the other nodes.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateNodeCutOff.md'
       - alert: QuorumgateMemberLagging
-        expr: max by (job, member) (quorumgate_raft_follower_lag_entries) > 10000
-        for: 5m
+        # A member that does not respond to the leader at all raises QuorumgateMemberDown instead.
+        expr: |
+          max by (job, member) (quorumgate_raft_member_replicating) == 0
+          unless max by (job, member) (quorumgate_raft_follower_silence_seconds) > 10
+        for: 30s
         labels: {severity: warning}
         annotations:
-          summary: Quorumgate member {{ $labels.member }} is {{ $value | humanize }} log entries behind.
+          summary: Quorumgate member {{ $labels.member }} is not keeping up with the Raft log.
           description: Clients are unaffected, but this member cannot take over if another member fails.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateMemberLagging.md'
       - alert: QuorumgateLeaderChanges
@@ -161,7 +164,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Member {{ $labels.member }} has a corrupt snapshot.
-          description: The member still serves correct data, but cannot be backed up and may fail to restart.
+          description: The member could not rebuild the snapshot from memory. It still serves correct data, but cannot be backed up and may fail to restart.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateCorrupt.md'
       - alert: QuorumgateClockSkew
         expr: max by (job, member) (quorumgate_alarm{kind="clock_skew"}) == 1

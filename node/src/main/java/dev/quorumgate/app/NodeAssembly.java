@@ -285,6 +285,8 @@ final class NodeAssembly implements Closeable {
                 new HostDiagnosticsCollector(config, webConfig, schedule, healthState.heapUsage());
 
         NodeMetrics metrics = createMetrics(storage.identity(), node, alarms, lastBackup);
+        metrics.registerMemberHealthMetrics(
+                () -> node.isLeader() ? Optional.of(admin.recentReports()) : Optional.empty());
         metrics.registerBackupStatus(() -> schedule.map(ScheduledBackups::status));
         RuleMetrics ruleMetrics = metrics.registerRuleMetrics(node::latestView, node::tableQuota);
         metrics.registerCertificateExpiry(() -> certificateExpiries(tls, webConfig));
@@ -322,7 +324,7 @@ final class NodeAssembly implements Closeable {
         webUrl = buildWebUrl(http, replication.bootstrap().self());
         WarmUp warmUp = new WarmUp(services, JavaRuntime.ofThisProcess());
         warmUp.onNodeStarting();
-        components.register("leadership", node::transferLeadershipOnShutdown);
+        components.register("leadership", () -> node.transferLeadershipOnShutdown(admin.recentReports()));
         return new Servers(http, admin, warmUp, ruleMetrics, schedule);
     }
 

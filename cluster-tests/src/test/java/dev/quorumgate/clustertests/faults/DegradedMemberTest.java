@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.assertj.core.api.SoftAssertions;
@@ -141,6 +142,7 @@ class DegradedMemberTest {
         pushEachSecond(targets, RECOVERY_TIME.multipliedBy(2));
         run.logNote(
                 fault + ": " + targets.stream().map(TimedPushes::awaitSummary).toList());
+        assertReportedToleranceHolds(run, cluster, InitialRole.FOLLOWER.selectFrom(nodes));
         heal.run();
         cluster.nodes().startAll();
         cluster.nodes().awaitAllReady();
@@ -151,6 +153,32 @@ class DegradedMemberTest {
             assertThat(target.awaitFailureCount()).as(target.awaitSummary()).isLessThanOrEqualTo(fault.failuresMax());
         }
         passed = true;
+    }
+
+    /**
+     * If {@code status} says that one more member may fail, stops a member so that the quorum needs {@code degraded},
+     * and checks that a push succeeds. Then starts the member again.
+     */
+    private static void assertReportedToleranceHolds(TestRun run, DegradableCluster cluster, ClusterNode degraded)
+            throws Exception {
+        List<ClusterNode> others = cluster.nodes().nodesExcept(degraded).stream()
+                .filter(ClusterNode::isRunning)
+                .toList();
+        ClusterNode survivor = others.get(0);
+        String status =
+                cluster.cli(survivor).runChecked("status", "--timeout=10s").out();
+        run.logNote(status);
+        if (status.contains("1 more may fail")) {
+            ClusterNode stopped = others.get(1);
+            stopped.process().stop();
+            Awaitility.await("a push succeeds without " + stopped)
+                    .atMost(RECOVERY_TIME)
+                    .pollDelay(Duration.ZERO)
+                    .until(() ->
+                            survivor.gateway().push("/job/tolerated", "m 1\n").status() == 200);
+            stopped.start();
+            TestCluster.awaitReady(stopped);
+        }
     }
 
     private static void pushEachSecond(List<TimedPushes> targets, Duration time) {
@@ -199,6 +227,12 @@ class DegradedMemberTest {
                 .formatted(
                         pushes.disruptionSince(start).toMillis(),
                         scrapes.disruptionSince(start).toMillis()));
+        Instant observedUntil = Instant.now();
+        softly.check(() -> assertReportedToleranceHolds(run, cluster, victim));
+        Instant toleranceCheckedAt = Instant.now();
+        Predicate<Timeline.Failure> isWithoutStoppedMember =
+                failure -> failure.startTime().isBefore(observedUntil)
+                        || failure.startTime().isAfter(toleranceCheckedAt);
 
         heal.run();
         awaitMemberRecovery(run, victim);
@@ -212,9 +246,11 @@ class DegradedMemberTest {
         softly.check(scenario::stopAndVerify);
         softly.assertThat(pushes.failuresStartedAfter(start.plus(RECOVERY_TIME)))
                 .as("late pushes that failed")
+                .filteredOn(isWithoutStoppedMember)
                 .isEmpty();
         softly.assertThat(scrapes.failuresStartedAfter(start.plus(RECOVERY_TIME)))
                 .as("late scrapes that failed")
+                .filteredOn(isWithoutStoppedMember)
                 .isEmpty();
         softly.assertAll();
         passed = true;

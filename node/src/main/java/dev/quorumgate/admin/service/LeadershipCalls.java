@@ -86,7 +86,8 @@ final class LeadershipCalls {
             throw ineligibleLeaderError(
                     target,
                     Optional.ofNullable(view.unreachable().get(target.id()))
-                            .orElse("it is far behind, or its disk is full"),
+                            .or(() -> view.findReplicationProblem(target.id()))
+                            .orElse("it is degraded, or its disk is full"),
                     "choose another member, or omit the name to use the most up-to-date member");
         }
         if (view.reportOf(target.id()).filter(NodeReport::isDrained).isPresent()) {

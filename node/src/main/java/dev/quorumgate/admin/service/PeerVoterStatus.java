@@ -1,6 +1,5 @@
 package dev.quorumgate.admin.service;
 
-import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
@@ -109,7 +108,7 @@ record PeerVoterStatus(ClusterView view, Member self, boolean isForced) {
     private boolean willKeepRunning(NodeReport report) {
         return !mayStop(report)
                 && (report.isReady() || report.isDrained())
-                && (view.isHealthy(report.self().id()) || report.hasAlarm(Alarm.Kind.NOSPACE));
+                && view.isHealthyExceptForDiskSpace(report.self().id());
     }
 
     private static boolean mayStop(NodeReport report) {

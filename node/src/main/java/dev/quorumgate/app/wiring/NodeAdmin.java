@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -137,6 +138,14 @@ public final class NodeAdmin implements ClusterAdmin, Closeable {
     @Override
     public CompletableFuture<ClusterView> collectReports() {
         return reportCollector.collect(configuration());
+    }
+
+    /** Returns this node's report and the other members' periodic reports, without waiting for any member. */
+    public ClusterView recentReports() {
+        ClusterConfiguration members = configuration();
+        return ClusterView.of(
+                members,
+                Stream.concat(Stream.of(localReport()), alarms.memberReports().recentReports(members, node.id())));
     }
 
     private CompletableFuture<NodeReport> fetchReportWithRefusals(Member member, Duration timeout) {

@@ -128,6 +128,7 @@ public final class NodeReporter {
                         .map(other -> other.member().id().toString())
                         .toList())
                 .setPushesRefusedBecause(alarms.pushRefusalReason().orElse(""));
+        node.overdueIndex().ifPresent(report::setOverdueIndex);
         node.barrierView()
                 .ifPresent(barrierView -> report.setMarkedIndex(
                                 barrierView.position().appliedIndex())

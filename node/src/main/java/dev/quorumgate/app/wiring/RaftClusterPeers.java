@@ -39,6 +39,7 @@ final class RaftClusterPeers implements ClusterPeers {
                         .filter(status -> status.role() == RaftStatus.Role.LEADER)
                         .map(RaftStatus::term)
                         .orElse(0L),
+                node.followers(),
                 readiness.isDrained(),
                 node.fencingState().isFenced(),
                 node.recordedLogFormat(),

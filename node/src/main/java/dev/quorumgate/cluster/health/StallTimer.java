@@ -1,6 +1,6 @@
 package dev.quorumgate.cluster.health;
 
-import dev.quorumgate.cluster.model.RaftProgress;
+import dev.quorumgate.cluster.raft.RaftProgress;
 import java.time.Duration;
 
 /**

@@ -54,10 +54,7 @@ public final class LeaderControlLoop implements ReportPoller.Listener {
         compareClocks(followers, newResponse);
         clocks.compareClusterTime(local.isLeader() ? local.timeAhead() : Duration.ZERO);
         handover.transferIfNeeded(
-                local.isDrained(),
-                alarms.isRaised(Alarm.Kind.CORRUPT, local.self().name()),
-                followers,
-                leaderTerm);
+                local, alarms.isRaised(Alarm.Kind.CORRUPT, local.self().name()), followers, leaderTerm);
         return admission.pushRejectionReason().isPresent();
     }
 

@@ -1,13 +1,15 @@
 package dev.quorumgate.cluster.leader;
 
 import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.SuccessorRanking;
 import dev.quorumgate.cluster.reports.ClusterPeers;
+import dev.quorumgate.cluster.reports.LocalState;
 import dev.quorumgate.cluster.reports.MemberStatus;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -15,11 +17,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership if this node is drained, if it could send only corrupt snapshots, or if another voter can reach
+ * Transfers leadership if this node is drained, if it cannot repair its snapshot, or if another voter can reach
  * a member that this node cannot.
  *
- * <p>The successor is a ready, undrained voter, preferably one with free disk space, and then the one with the most
- * recent log. A voter whose link to the leader is down cannot serve scrapes, so leadership moves after 3 s.
+ * <p>The successor is the first voter of the {@link SuccessorRanking} that replicates and is ready. A voter whose link to the leader is down cannot serve scrapes, so leadership moves after 3 s.
  */
 final class LeaderHandover {
     private static final Logger logger = LoggerFactory.getLogger(LeaderHandover.class);
@@ -55,21 +56,23 @@ final class LeaderHandover {
     }
 
     /** Transfers leadership to a ready voter if necessary. Without a candidate, this node remains the leader. */
-    void transferIfNeeded(boolean isDrained, boolean isCorrupt, List<MemberStatus> voters, LeaderTerm leaderTerm) {
+    void transferIfNeeded(LocalState local, boolean isCorrupt, List<MemberStatus> voters, LeaderTerm leaderTerm) {
         if (isInProgress || nextAttemptNanos - nanoTime.getAsLong() > 0) {
             return;
         }
-        voters.stream()
-                .filter(leaderTerm::hasRecentReport)
-                .flatMap(voter -> voter.recentReport().stream())
+        boolean isDrained = local.isDrained();
+        ClusterView view = ClusterView.of(
+                local.members(),
+                voters.stream().filter(leaderTerm::hasRecentReport).flatMap(voter -> voter.recentReport().stream()));
+        SuccessorRanking.rank(view, local.self(), local.followers()).stream()
+                .filter(view::isReplicating)
+                .flatMap(id -> view.reportOf(id).stream())
                 .filter(voter -> isDrained || !voter.hasAlarm(Alarm.Kind.CORRUPT))
                 .filter(voter -> isDrained
                         || isCorrupt
                         || voters.stream().anyMatch(other -> canReachPartitionedMember(voter, other, leaderTerm)))
                 .filter(voter -> voter.isReady() && voter.impairmentReason().isEmpty())
-                .max(Comparator.comparing((NodeReport voter) -> !voter.hasAlarm(Alarm.Kind.NOSPACE))
-                        .thenComparing(voter -> !voter.hasAlarm(Alarm.Kind.CORRUPT))
-                        .thenComparing(NodeReport::appliedIndex))
+                .findFirst()
                 .ifPresent(successor -> transferTo(successor.self().id(), isDrained || isCorrupt));
     }
 

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  * the IDs, times and optional fields of the protobuf {@link #message}.
  */
 public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
+    private static final long ESTIMATED_RECENT_ENTRIES = 1000;
+
     /**
      * Validates the node IDs in the protobuf message.
      *
@@ -63,6 +65,14 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
 
     public long appliedIndex() {
         return message.getAppliedIndex();
+    }
+
+    /**
+     * Returns the commit index that the node knew {@link ClusterView#LAG_MAX} ago. Returns an estimate if the node has
+     * just started, or runs an older version.
+     */
+    public long overdueIndex() {
+        return message.hasOverdueIndex() ? message.getOverdueIndex() : commitIndex() - ESTIMATED_RECENT_ENTRIES;
     }
 
     /** Returns the cluster membership known to the reporting node. */

@@ -14,6 +14,7 @@ import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -45,6 +46,7 @@ final class Housekeeping implements AutoCloseable {
     private final LeadershipTransfer leadership;
     private final StalledAppenderMonitor appenderMonitor;
     private final UnreachableMemberLogger unreachableLogger;
+    private final CommitHistory commits = new CommitHistory();
     private final SingleThreadExecutor thread = new SingleThreadExecutor("raft-housekeeping");
 
     private long rounds;
@@ -79,6 +81,10 @@ final class Housekeeping implements AutoCloseable {
         return since == null ? Duration.ZERO : since.until(SuspendAwareInstant.now());
     }
 
+    OptionalLong overdueIndex() {
+        return commits.overdueIndex();
+    }
+
     @Override
     public void close() {
         thread.close();
@@ -101,6 +107,7 @@ final class Housekeeping implements AutoCloseable {
             }
             return;
         }
+        commits.record(division.commitIndex());
         logRoleOrLeaderChange();
         unreachableLogger.logChanges(division.followers());
         boolean isChanging = membership.isChangeInProgress();

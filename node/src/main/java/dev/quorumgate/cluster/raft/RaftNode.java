@@ -4,6 +4,7 @@ import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.FencingState;
 import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.GroupDigest;
@@ -14,7 +15,6 @@ import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NotLeaderException;
-import dev.quorumgate.cluster.model.RaftProgress;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
@@ -30,6 +30,7 @@ import dev.quorumgate.cluster.raft.write.Batcher;
 import dev.quorumgate.cluster.raft.write.LogFormatRecorder;
 import dev.quorumgate.cluster.raft.write.ProposalForwarder;
 import dev.quorumgate.common.concurrent.SuspendAwareInstant;
+import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.peer.IsMemberReply;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
@@ -46,6 +47,7 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -194,6 +196,16 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
     /** Returns the Raft statistics for metrics, or empty before Raft has started. */
     public Optional<ReplicationStatistics> statistics() {
         return raftIfStarted().map(raft -> raft.statistics(fencingState().diskWait()));
+    }
+
+    /** Returns the commit index that this node knew {@link ClusterView#LAG_MAX} ago, or empty shortly after startup. */
+    public OptionalLong overdueIndex() {
+        return raftIfStarted().map(raft -> raft.housekeeping.overdueIndex()).orElse(OptionalLong.empty());
+    }
+
+    /** Returns the replication status of the other members, or an empty list unless this node is the leader. */
+    public List<Follower> followers() {
+        return raftIfStarted().map(raft -> raft.division.followers()).orElse(List.of());
     }
 
     /** Returns the progress in writing and applying the log, or empty if Raft is not running. */
@@ -408,9 +420,11 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
     /**
      * Transfers leadership to another voter if this node is the leader, so that the cluster need not wait for an
      * election timeout after shutdown.
+     *
+     * @param members the other members' recent reports
      */
-    public void transferLeadershipOnShutdown() {
-        raftIfStarted().ifPresent(raft -> raft.leadership.transferBeforeShutdown());
+    public void transferLeadershipOnShutdown(ClusterView members) {
+        raftIfStarted().ifPresent(raft -> raft.leadership.transferBeforeShutdown(members));
     }
 
     /** Returns whether this node was added to the cluster and has applied the log up to that configuration change. */

@@ -3,7 +3,6 @@ package dev.quorumgate.cluster.raft;
 import dev.quorumgate.cluster.model.FencingState;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NotLeaderException;
-import dev.quorumgate.cluster.model.RaftProgress;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.raft.apply.ClusterLogFormat;
 import dev.quorumgate.cluster.raft.apply.GroupStateMachine;

@@ -2,15 +2,18 @@ package dev.quorumgate.cluster.reports;
 
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
  * An immutable snapshot of this node's state, so that the inputs of a decision do not change while it is made.
  *
  * @param leaderTerm the term in which this node is the leader, or 0 if it is not the leader
+ * @param followers the other members' replication status, if this node is the leader
  * @param recordedFormat the highest log format of the applied entries
  * @param timeAhead how far the latest entry's timestamp is ahead of this node's clock; usually negative
  * @param quota the table quota recorded in the latest entry
@@ -20,6 +23,7 @@ public record LocalState(
         ClusterConfiguration members,
         Optional<NodeId> leader,
         long leaderTerm,
+        List<Follower> followers,
         boolean isDrained,
         boolean isFenced,
         int recordedFormat,

@@ -1,7 +1,9 @@
 package dev.quorumgate.cluster.reports;
 
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -10,6 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Stores the latest status report and the reachability of each other member. A member's row is kept until it leaves the
@@ -85,6 +88,11 @@ public final class MemberReports {
                 .filter(member -> !member.id().equals(self))
                 .map(member -> buildStatus(member, members.isVoter(member.id())))
                 .toList();
+    }
+
+    /** Returns the other members' last reports, except for those of members that have stopped responding. */
+    public Stream<NodeReport> recentReports(ClusterConfiguration members, NodeId self) {
+        return snapshot(members, self).stream().flatMap(other -> other.reportNoOlderThan(ClusterView.LAG_MAX).stream());
     }
 
     long nowNanos() {

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.telemetry;
 
 import dev.quorumgate.cluster.alarms.HeapUsage;
 import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
@@ -152,15 +153,11 @@ public final class NodeMetrics {
                 "Number of non-voting members.",
                 status,
                 current -> current.members().nonVoters().size());
-        GaugeWithCallback.builder()
-                .name("quorumgate_raft_tolerance")
-                .help(
-                        "On the leader: how many more voters may fail before quorum is lost. Voters that have not responded for 10 s count as failed.")
-                .callback(callback -> status.get()
-                        .flatMap(current ->
-                                statistics.get().flatMap(stats -> FaultTolerance.compute(current, stats.followers())))
-                        .ifPresent(callback::call))
-                .register(registry);
+    }
+
+    /** Registers the metrics about the members' health, which only the leader exposes. */
+    public void registerMemberHealthMetrics(Supplier<Optional<ClusterView>> viewIfLeader) {
+        MemberHealthMetrics.register(registry, viewIfLeader);
     }
 
     /** Registers metrics that show which members respond to this node while it has no known leader. */

@@ -13,6 +13,7 @@ import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -121,6 +122,7 @@ class LeaderMonitorTest {
                             members,
                             leader,
                             leaderTerm,
+                            List.of(),
                             false,
                             isFenced,
                             0,

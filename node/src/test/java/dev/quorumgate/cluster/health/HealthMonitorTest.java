@@ -2,7 +2,7 @@ package dev.quorumgate.cluster.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.cluster.model.RaftProgress;
+import dev.quorumgate.cluster.raft.RaftProgress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

@@ -38,6 +38,7 @@ final class FakePeers implements ClusterPeers {
                 members,
                 Optional.of(NodeId.of(isLeader ? "n1" : "n2")),
                 isLeader ? term : 0,
+                List.of(),
                 isDrained,
                 false,
                 recordedFormat,

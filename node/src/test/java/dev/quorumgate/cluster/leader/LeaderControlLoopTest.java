@@ -277,6 +277,18 @@ class LeaderControlLoopTest {
     }
 
     @Test
+    void drainedLeaderDoesNotTransferToStuckVoter() {
+        SampleReport stuck = sampleReport("n2").appliedIndex(39);
+        SampleReport drained = sampleReport("n3").overdueIndex(40).markDrained();
+        runRounds(1, stuck, drained);
+        peers.isDrained = true;
+
+        runRounds(3, stuck, drained);
+
+        assertThat(peers.transfers).isEmpty();
+    }
+
+    @Test
     void transfersLeadershipToBetterConnectedVoter() {
         runRounds(21, n2.withLeaderlessPeer("n3"), n4);
         assertThat(peers.transfers).isEmpty();

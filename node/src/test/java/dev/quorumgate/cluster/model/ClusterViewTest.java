@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -79,6 +80,101 @@ class ClusterViewTest {
         assertThat(rows.get(0).getLagEntries()).isEqualTo(9);
         assertThat(rows.get(0).getLastContactMillis()).isEqualTo(7);
         assertThat(rows.get(1).getLagEntries()).as("by its own word").isEqualTo(1);
+    }
+
+    @Test
+    void memberThatLacksOneOverdueEntryIsUnhealthy() {
+        ClusterView view = viewOf(
+                leader().overdueIndex(40),
+                SampleReport.of("n1"),
+                SampleReport.of("n3").appliedIndex(39));
+
+        assertThat(view.quorumSafety().describe()).isEqualTo("3 voters, 2 healthy: the next failure stops the cluster");
+        assertThat(view.buildStatusRows(leader().build()))
+                .extracting(StatusReply.Row::getNotReplicatingBecause)
+                .containsExactly("", "", "it is more than 10 s behind the log", "");
+    }
+
+    @Test
+    void memberThatLacksManyEntriesOfBurstIsHealthy() {
+        ClusterView view = viewOf(
+                leader().commitIndex(1_000_000)
+                        .appliedIndex(1_000_000)
+                        .overdueIndex(40)
+                        .withFollower("n1", 999_960, Duration.ZERO),
+                SampleReport.of("n1"));
+
+        assertThat(view.isHealthy(NodeId.of("n1"))).isTrue();
+    }
+
+    /** The leader may have just restarted, or run a version that reports no such index. */
+    @Test
+    void anyMemberCanShowThatAnotherLags() {
+        ClusterView view = viewOf(
+                leader(),
+                SampleReport.of("n1").overdueIndex(40),
+                SampleReport.of("n3").appliedIndex(39));
+
+        assertThat(view.isReplicating(NodeId.of("n3"))).isFalse();
+    }
+
+    @Test
+    void estimatesLagFromEntriesIfMembersReportNoHistory() {
+        ClusterView view = viewOf(
+                leader().commitIndex(1040),
+                SampleReport.of("n1"),
+                SampleReport.of("n3").appliedIndex(39));
+
+        assertThat(view.isReplicating(NodeId.of("n1"))).isTrue();
+        assertThat(view.isReplicating(NodeId.of("n3"))).isFalse();
+    }
+
+    @Test
+    void memberOfIdleClusterMustRespondToLeader() {
+        ClusterView view = viewOf(
+                leader().withFollower("n1", 0, Duration.ofSeconds(10)).withFollower("n3", 0, Duration.ofSeconds(11)),
+                SampleReport.of("n1"),
+                SampleReport.of("n3"));
+
+        assertThat(view.findReplicationProblem(NodeId.of("n1"))).isEmpty();
+        assertThat(view.findReplicationProblem(NodeId.of("n3"))).contains("the leader has not heard from it for 11 s");
+    }
+
+    @Test
+    void ranksSuccessorsByConditionAndThenByLag() {
+        List<SampleReport> bestFirst = List.of(
+                SampleReport.of("i"),
+                SampleReport.of("h"),
+                SampleReport.of("g"),
+                SampleReport.of("f").alarm(Alarm.Kind.CORRUPT, ""),
+                SampleReport.of("e").alarm(Alarm.Kind.NOSPACE, ""),
+                SampleReport.of("d").markDrained(),
+                SampleReport.of("c").markImpaired(),
+                SampleReport.of("b").appliedIndex(39));
+        SampleReport leader = leader().overdueIndex(40)
+                .withFollower("i", 0, Duration.ofMillis(5))
+                .withFollower("h", 0, Duration.ofMillis(900))
+                .withFollower("g", 1, Duration.ZERO);
+        List.of("b", "c", "d", "e", "f").forEach(name -> leader.withFollower(name, 0, Duration.ZERO));
+        List<Member> voters = Stream.of("a", "b", "c", "d", "e", "f", "g", "h", "i", "n2")
+                .map(SampleReport::member)
+                .toList();
+        ClusterView view = ClusterView.of(
+                new ClusterConfiguration(1, voters, List.of(SampleReport.member("n4"))),
+                Stream.concat(bestFirst.stream(), Stream.of(leader, SampleReport.of("n4")))
+                        .map(SampleReport::build));
+
+        assertThat(SuccessorRanking.rank(view, NodeId.of("n2"), leader.build().followers()))
+                .extracting(NodeId::name)
+                .containsExactly("i", "h", "g", "f", "e", "d", "c", "b", "a");
+    }
+
+    private static SampleReport leader() {
+        return SampleReport.of("n2").role(RaftStatus.Role.LEADER);
+    }
+
+    private static ClusterView viewOf(SampleReport... reports) {
+        return ClusterView.of(SampleReport.MEMBERS, Stream.of(reports).map(SampleReport::build));
     }
 
     /** Collects the members' status reports from a node whose own configuration is outdated. */

@@ -63,6 +63,21 @@ public final class SampleReport {
         return this;
     }
 
+    public SampleReport appliedIndex(long index) {
+        message.setAppliedIndex(index);
+        return this;
+    }
+
+    public SampleReport commitIndex(long index) {
+        message.setCommitIndex(index);
+        return this;
+    }
+
+    public SampleReport overdueIndex(long index) {
+        message.setOverdueIndex(index);
+        return this;
+    }
+
     public SampleReport markImpaired() {
         message.setImpairedBecause("its disk hangs");
         return this;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.alarms.HeapUsage;
 import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
@@ -145,6 +146,8 @@ class MetricsPageTest {
                 0);
         metrics.registerReplicationMetrics(
                 () -> raftStatus(RaftStatus.Role.LEADER, Optional.of(TestServer.NODE)), () -> Optional.of(statistics));
+        metrics.registerMemberHealthMetrics(
+                () -> Optional.of(ClusterView.of(TestServer.RAFT_CONFIGURATION, Stream.empty())));
         MemberReports reports = new MemberReports(() -> 0);
         reports.recordFailedRequest(NodeId.of("n2"), 0);
         metrics.registerLeaderlessMetrics(

@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.CodedInputStream;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RaftStatus;
-import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.cluster.reports.TestReports;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.StateView;
@@ -21,11 +20,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class NodeMetricsTest {
@@ -35,25 +33,21 @@ class NodeMetricsTest {
 
     @Test
     void leaderReportsFailureTolerance() throws IOException {
-        assertThat(reportedTolerance(3, RaftStatus.Role.LEADER, follower("n2", 1), follower("n3", 10)))
-                .contains(1.0);
-        assertThat(reportedTolerance(3, RaftStatus.Role.LEADER, follower("n2", 1), follower("n3", 11)))
-                .contains(0.0);
-        assertThat(reportedTolerance(3, RaftStatus.Role.LEADER, follower("n2", 11), follower("n3", 11)))
-                .contains(-1.0);
-        assertThat(reportedTolerance(1, RaftStatus.Role.LEADER)).contains(0.0);
-    }
+        AtomicReference<Optional<ClusterView>> view = new AtomicReference<>(Optional.empty());
+        metrics.registerMemberHealthMetrics(view::get);
+        assertThat(valuesByLabel(TOLERANCE)).as("on a follower").isEmpty();
+        SampleReport leader = SampleReport.of("n1").role(RaftStatus.Role.LEADER).overdueIndex(40);
 
-    @Test
-    void unreachableNonVoterDoesNotReduceFailureTolerance() throws IOException {
-        assertThat(reportedTolerance(
-                        3, RaftStatus.Role.LEADER, follower("n2", 1), follower("n3", 1), follower("n4", 99)))
-                .contains(1.0);
-    }
+        view.set(viewOf(leader, SampleReport.of("n2"), SampleReport.of("n3")));
+        assertThat(valuesByLabel(TOLERANCE)).as("without the non-voter").containsExactly(Map.entry("", 1.0));
 
-    @Test
-    void followerDoesNotReportFailureTolerance() throws IOException {
-        assertThat(reportedTolerance(3, RaftStatus.Role.FOLLOWER)).isEmpty();
+        view.set(viewOf(leader, SampleReport.of("n2"), SampleReport.of("n3").appliedIndex(39)));
+        assertThat(valuesByLabel(TOLERANCE)).containsExactly(Map.entry("", 0.0));
+        assertThat(valuesByLabel("quorumgate_raft_member_replicating"))
+                .isEqualTo(Map.of("n1", 1.0, "n2", 1.0, "n3", 0.0, "n4", 0.0));
+
+        view.set(viewOf(leader));
+        assertThat(valuesByLabel(TOLERANCE)).containsExactly(Map.entry("", -1.0));
     }
 
     @Test
@@ -165,33 +159,9 @@ class NodeMetricsTest {
                                 : metric.getCounter().getValue())));
     }
 
-    private static Optional<Double> reportedTolerance(int voters, RaftStatus.Role role, Follower... followers)
-            throws IOException {
-        List<Member> members = members();
-        ClusterConfiguration configuration =
-                new ClusterConfiguration(1, members.subList(0, voters), members.subList(voters, 4));
-        RaftStatus status = new RaftStatus(role, Optional.of("n1"), 1, 7, 7, -1, configuration);
-        ReplicationStatistics statistics = new ReplicationStatistics(
-                1,
-                List.of(followers),
-                0,
-                Duration.ZERO,
-                Duration.ofMillis(70),
-                0,
-                Duration.ZERO,
-                Duration.ZERO,
-                OptionalLong.empty(),
-                0);
-        NodeMetrics metrics = new NodeMetrics(new BuildInfo("test"), Optional.empty());
-        metrics.registerReplicationMetrics(() -> Optional.of(status), () -> Optional.of(statistics));
-        return firstSeries(metrics, TOLERANCE).map(metric -> metric.getGauge().getValue());
-    }
-
-    private static Follower follower(String name, int secondsSinceContact) {
-        return Follower.newBuilder()
-                .setPeerId(name)
-                .setSilenceMillis(TimeUnit.SECONDS.toMillis(secondsSinceContact))
-                .build();
+    private static Optional<ClusterView> viewOf(SampleReport... reports) {
+        return Optional.of(
+                ClusterView.of(SampleReport.MEMBERS, Stream.of(reports).map(SampleReport::build)));
     }
 
     private Optional<Metric> firstSeries(String family) throws IOException {

@@ -178,6 +178,14 @@ public final class ClusterCheck {
                 findings.addWarning(
                         "members", name, "it is drained", "undrain " + name + ", when the " + "maintenance is over");
             }
+            if (!row.getNotReplicatingBecause().isEmpty()) {
+                findings.addError(
+                        "members",
+                        name,
+                        "it is not replicating: " + row.getNotReplicatingBecause(),
+                        "wait if 'status' shows that its lag is decreasing; otherwise check its log, disk and network,"
+                                + " or replace it: member replace " + name);
+            }
             for (Alarm alarm : report.getAlarmsList()) {
                 if (alarm.getKind() == AlarmKind.NO_LEADER && unreachable.isQuorumLost()) {
                     unreachable.addConsequenceToVoters(name + " has the alarm NO_LEADER");

@@ -82,6 +82,10 @@ public final class StatusCommand extends OnlineCommand {
                         .map(row -> row.getReport().getMember().getName() + " does not respond")
                         .collect(Collectors.joining("; ")),
                 reply.getMembersList().stream()
+                        .filter(row -> !row.getNotReplicatingBecause().isEmpty())
+                        .map(row -> row.getReport().getMember().getName() + " is not replicating")
+                        .collect(Collectors.joining("; ")),
+                reply.getMembersList().stream()
                         .flatMap(row -> row.getReport().getAlarmsList().stream())
                         .map(alarm -> alarm.getKind() + " on " + alarm.getMember())
                         .collect(Collectors.joining("; ")));
@@ -112,6 +116,7 @@ public final class StatusCommand extends OnlineCommand {
                 alarms.isEmpty()
                         ? Cell.of(alarms, "-")
                         : Cell.of(alarms, String.join(",", alarms)).withStyle(CellStyle.BAD),
-                Cell.of(hasReport ? report.getUnreadyBecause() : row.getSilentBecause()));
+                Cell.of(CliMessages.joinNonEmpty(
+                        "; ", row.getSilentBecause(), row.getNotReplicatingBecause(), report.getUnreadyBecause())));
     }
 }

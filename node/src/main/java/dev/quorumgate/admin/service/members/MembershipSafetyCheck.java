@@ -14,7 +14,6 @@ import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.config.Machine;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -25,7 +24,6 @@ import java.util.function.Predicate;
  */
 final class MembershipSafetyCheck {
     private static final Duration RESPONSE_AGE_MAX = Duration.ofSeconds(2);
-    private static final long LAG_MAX = 1000;
 
     private final ClusterAdmin admin;
     private final ClusterView view;
@@ -121,13 +119,13 @@ final class MembershipSafetyCheck {
     }
 
     /**
-     * Returns whether a voter counts toward the quorum: its status report is healthy, and its Raft port has recently
-     * responded to this leader.
+     * Returns whether a voter counts toward the quorum: it is healthy, and its Raft port has just responded to this
+     * leader. A status display tolerates a brief silence, but a change that relies on a lost voter cannot be undone.
      */
     boolean isHealthy(NodeId id) {
         return view.isHealthy(id)
                 && (id.equals(admin.self().id())
-                        || timeSinceLastResponse(id)
+                        || view.timeSinceLeaderContact(id)
                                 .filter(each -> each.compareTo(RESPONSE_AGE_MAX) <= 0)
                                 .isPresent());
     }
@@ -196,13 +194,13 @@ final class MembershipSafetyCheck {
             reason = "it does not respond";
         } else if (report.get().role() != RaftStatus.Role.NON_VOTER) {
             reason = "it is not receiving the Raft log";
-        } else if (view.commitIndex() - report.get().appliedIndex() > LAG_MAX) {
-            reason = "it is " + (view.commitIndex() - report.get().appliedIndex()) + " entries behind";
-        } else if (timeSinceLastResponse(member.id()).isEmpty()) {
+        } else if (!view.isReplicating(member.id())) {
+            reason = view.findReplicationProblem(member.id()).orElseThrow();
+        } else if (view.timeSinceLeaderContact(member.id()).isEmpty()) {
             reason = "the leader is not currently replicating to it";
-        } else if (timeSinceLastResponse(member.id()).get().compareTo(RESPONSE_AGE_MAX) > 0) {
+        } else if (view.timeSinceLeaderContact(member.id()).get().compareTo(RESPONSE_AGE_MAX) > 0) {
             reason = "the leader has not heard from it for "
-                    + timeSinceLastResponse(member.id()).get().toSeconds() + " s";
+                    + view.timeSinceLeaderContact(member.id()).get().toSeconds() + " s";
         }
         if (!reason.isEmpty()) {
             throw new UnsafeOperationException(
@@ -211,17 +209,6 @@ final class MembershipSafetyCheck {
                     "wait until it has caught up: quorumgate status",
                     false);
         }
-    }
-
-    /**
-     * Returns the time since a follower last responded to this leader, or empty if the leader is not replicating to the
-     * follower.
-     */
-    private Optional<Duration> timeSinceLastResponse(NodeId id) {
-        return view.reportOf(admin.self().id()).map(NodeReport::followers).orElse(List.of()).stream()
-                .filter(follower -> follower.getPeerId().equals(id.toString()))
-                .map(follower -> Duration.ofMillis(follower.getSilenceMillis()))
-                .findFirst();
     }
 
     /** Checks that no voter advertises a loopback address, which a new member on another machine could not reach. */

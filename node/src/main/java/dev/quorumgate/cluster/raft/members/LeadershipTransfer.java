@@ -1,9 +1,11 @@
 package dev.quorumgate.cluster.raft.members;
 
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NotLeaderException;
+import dev.quorumgate.cluster.model.SuccessorRanking;
 import dev.quorumgate.cluster.raft.ratis.RatisDivision;
 import dev.quorumgate.cluster.raft.ratis.RatisPeers;
 import dev.quorumgate.cluster.raft.workaround.StuckTransferDetector;
@@ -14,7 +16,6 @@ import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +23,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
@@ -79,7 +81,7 @@ public final class LeadershipTransfer implements AutoCloseable {
 
     /** Transfers leadership to the most up-to-date voter. The future completes as for {@link #transfer}. */
     private CompletableFuture<Member> transferToBestCandidate(Duration timeout) {
-        return rankCandidates().stream()
+        return rankCandidates(ClusterView.of(division.members(), Stream.empty())).stream()
                 .findFirst()
                 .map(candidate -> transfer(candidate, timeout))
                 .orElseGet(() -> CompletableFuture.failedFuture(
@@ -97,8 +99,8 @@ public final class LeadershipTransfer implements AutoCloseable {
      * Hands over leadership before shutdown if this node is the leader, trying each voter until a transfer succeeds.
      * Blocks the calling thread.
      */
-    public void transferBeforeShutdown() {
-        for (NodeId candidate : rankCandidates()) {
+    public void transferBeforeShutdown(ClusterView members) {
+        for (NodeId candidate : rankCandidates(members)) {
             if (!division.isReadyLeader()) {
                 return;
             }
@@ -123,13 +125,12 @@ public final class LeadershipTransfer implements AutoCloseable {
         executor.close();
     }
 
-    /** Returns the other voters, ordered by replication lag and then by the time since their last response. */
-    private List<NodeId> rankCandidates() {
-        List<NodeId> voters = division.voters().stream().map(Member::id).toList();
-        return division.followers().stream()
-                .sorted(Comparator.comparing(Follower::getLagEntries).thenComparing(Follower::getSilenceMillis))
-                .map(follower -> NodeId.of(follower.getPeerId()))
-                .filter(voters::contains)
+    /** Returns the voters to which this leader replicates, best first. Ratis cannot transfer to any other. */
+    private List<NodeId> rankCandidates(ClusterView members) {
+        List<Follower> followers = division.followers();
+        return SuccessorRanking.rank(members, division.self(), followers).stream()
+                .filter(id ->
+                        followers.stream().anyMatch(each -> each.getPeerId().equals(id.toString())))
                 .toList();
     }
 

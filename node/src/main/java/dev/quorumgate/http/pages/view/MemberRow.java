@@ -72,7 +72,9 @@ public final class MemberRow {
         if (isWaitingToJoin()) {
             return "warning";
         }
-        if (!hasResponded() || !alarms().isEmpty()) {
+        if (!hasResponded()
+                || !alarms().isEmpty()
+                || !row.getNotReplicatingBecause().isEmpty()) {
             return "error";
         }
         return findUnreadyReason().isEmpty() ? "fine" : "warning";
@@ -81,6 +83,10 @@ public final class MemberRow {
     public String describeHealth() {
         if (!hasResponded() && !isWaitingToJoin()) {
             return row.getSilentBecause();
+        }
+        if (!row.getNotReplicatingBecause().isEmpty()) {
+            return "not replicating: " + row.getNotReplicatingBecause()
+                    + findUnreadyReason().map(reason -> "; " + reason).orElse("");
         }
         return findUnreadyReason()
                 .orElse(

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.RaftProgress;
 import dev.quorumgate.cluster.raft.HungLog;
 import dev.quorumgate.cluster.raft.LocalCluster;
+import dev.quorumgate.cluster.raft.RaftProgress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package dev.quorumgate.cluster.model;
+package dev.quorumgate.cluster.raft;
 
 import java.nio.file.Path;
 import java.util.Optional;

@@ -1,0 +1,40 @@
+package dev.quorumgate.gateway.telemetry;
+
+import static java.util.stream.Collectors.toMap;
+
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.QuorumSafety;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Exposes which members {@linkplain ClusterView#findReplicationProblem replicate}, as the leader sees them. */
+final class MemberHealthMetrics {
+    private MemberHealthMetrics() {}
+
+    static void register(PrometheusRegistry registry, Supplier<Optional<ClusterView>> viewIfLeader) {
+        GaugeWithCallback.builder()
+                .name("quorumgate_raft_member_replicating")
+                .help("On the leader: 1 if a member responds, and is at most 10 s behind the log.")
+                .labelNames("member")
+                .callback(callback -> viewIfLeader
+                        .get()
+                        .ifPresent(view -> view.configuration().allMembers().stream()
+                                // During a replacement, two members have the same name.
+                                .collect(toMap(
+                                        Member::name, member -> view.isReplicating(member.id()), Boolean::logicalOr))
+                                .forEach((name, isReplicating) -> callback.call(isReplicating ? 1 : 0, name))))
+                .register(registry);
+        GaugeWithCallback.builder()
+                .name("quorumgate_raft_tolerance")
+                .help("On the leader: how many more voters may fail before quorum is lost. Voters that do not replicate"
+                        + " count as failed.")
+                .callback(callback -> viewIfLeader
+                        .get()
+                        .map(view -> QuorumSafety.of(view.configuration().voters(), view::isReplicating))
+                        .ifPresent(safety -> callback.call(safety.tolerance())))
+                .register(registry);
+    }
+}
