@@ -8,6 +8,7 @@ import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import dev.quorumgate.clustertests.storage.FileCorruption;
 import dev.quorumgate.clustertests.storage.LogSegment;
@@ -86,10 +87,12 @@ class AlarmTest {
         assertThat(cli.run("health").exitCode()).isZero();
     }
 
+    /** Follows the runbook for a single node whose disk has failed. */
     @Tag("long")
     @Test
     void importsGroupsFromCorruptSingleNodeIntoNewNode(TestRun run) throws Exception {
-        TestCluster cluster = run.cluster().nodes(1).start();
+        FaultyDisks disks = FaultyDisks.create(run);
+        TestCluster cluster = disks.installIn(run.cluster().nodes(1)).start();
         ClusterNode node = cluster.node("n1");
         Cli cli = cluster.cli();
         cli.applyRules("rules: [{match: '{}', aggregate: true}]");
@@ -97,11 +100,13 @@ class AlarmTest {
         cli.runChecked("snapshot", "create");
         Path table = FileCorruption.findNewestFile(node.storage().resolve("raft"), ".*\\.sst");
         FileCorruption.invertByte(table, Files.size(table) / 3);
+        disks.fail(node);
 
         Cli.Result backup = cli.run(
                 "backup", "save", run.directory("backups").resolve("all.qgb").toString());
 
         assertThat(backup.exitCode()).as(backup.toString()).isNotZero();
+        node.log().awaitMessage("alarm=CORRUPT");
         assertAlarm(cli, "n1", "CORRUPT");
         Cli.Result rejectedClear = cli.run("alarm", "clear");
         assertThat(rejectedClear.exitCode()).as(rejectedClear.toString()).isEqualTo(REFUSED);
@@ -114,10 +119,11 @@ class AlarmTest {
         fresh.gateway().push("/job/a", "m_total 5\n");
         assertThat(fresh.gateway().scrapePushed().text()).contains("m_total{instance=\"\",job=\"a\"} 105\n");
 
-        FileCorruption.invertByte(table, Files.size(table) / 3);
+        disks.heal(node);
 
-        assertThat(cli.run("alarm", "clear").exitCode()).isZero();
-        assertThat(cli.runChecked("alarm", "list").out()).doesNotContain("CORRUPT");
+        Await.until(
+                "the node has repaired its snapshot",
+                () -> !cli.runChecked("alarm", "list").out().contains("CORRUPT"));
     }
 
     /** Simulates a node that applied a log entry differently, as a bug or faulty memory might cause. */
@@ -155,7 +161,7 @@ class AlarmTest {
 
     @Tag("long")
     @Test
-    void replacingMemberWithCorruptSnapshotClearsAlarm(TestRun run) throws Exception {
+    void backupRepairsCorruptSnapshot(TestRun run) throws Exception {
         TestCluster cluster =
                 run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
         ClusterNode healthy = cluster.leader();
@@ -167,14 +173,15 @@ class AlarmTest {
         Path table = FileCorruption.findNewestFile(corruptNode.storage().resolve("raft"), ".*\\.sst");
         FileCorruption.invertByte(table, Files.size(table) / 3);
         String file = run.directory("backups").resolve("all.qgb").toString();
-        assertThat(cli.run("backup", "save", "--from", corruptNode.name(), file).exitCode())
-                .isNotZero();
-        assertAlarm(cli, corruptNode.name(), "CORRUPT");
 
-        cli.runChecked("backup", "save", "--from", healthy.name(), file);
-        assertReplacementRepairs(run, cluster, corruptNode);
+        cli.runChecked("backup", "save", "--from", corruptNode.name(), file);
 
-        cli.runChecked("backup", "save", "--from", corruptNode.name(), file, "--overwrite");
+        cli.runChecked("backup", "verify", file);
+        corruptNode.log().awaitMessage("rebuilding the store from memory");
+        corruptNode.kill();
+        corruptNode.start();
+        TestCluster.awaitReady(corruptNode);
+        cli.runChecked("verify");
     }
 
     private static void assertReplacementRepairs(TestRun run, TestCluster cluster, ClusterNode broken)

@@ -8,6 +8,7 @@ import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.TestCluster;
@@ -249,6 +250,10 @@ class AlertsTest {
         cli.runChecked("snapshot", "create");
         Path table = FileCorruption.findNewestFile(corruptNode.storage().resolve("raft"), ".*\\.sst");
         FileCorruption.invertByte(table, Files.size(table) / 3);
+        // A dangling link in place of the store makes the repair fail.
+        Path store = corruptNode.storage().resolve("live");
+        Directories.delete(store);
+        Files.createSymbolicLink(store, Path.of("missing"));
         String file = run.directory("backups").resolve("all.qgb").toString();
         assertThat(cli.run("backup", "save", file, "--from=" + corruptNode.name())
                         .exitCode())
@@ -257,8 +262,7 @@ class AlertsTest {
         String corrupt = "QuorumgateCorrupt{job=quorumgate, member=" + corruptNode.name() + "}";
         String diverged = "QuorumgateDiverged{job=quorumgate, member=" + divergedNode.name() + "}";
         monitored.awaitFiring(corrupt, diverged);
-        FileCorruption.invertByte(table, Files.size(table) / 3);
-        cli.runChecked("alarm", "clear", corruptNode.name(), "--timeout=60s"); // long enough for a busy machine
+        Files.delete(store);
         monitored.awaitFiring(diverged);
         monitored.assertFired(run, "with damaged data", corrupt, diverged);
     }

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorumgate.clustertests.harness.Await;
+import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Directories;
+import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -18,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -130,21 +133,65 @@ class SnapshotTest {
         }
         cluster.cli().runChecked("snapshot", "create", leader.name());
         awaitLogPurged(List.of(leader), 10);
-        // While the third member is drained, the leader has no successor, and must send its own snapshot.
-        String healthy = cluster.followers().get(0).name();
-        cluster.cli().runChecked("drain", healthy);
         Path file = FileCorruption.findNewestFile(leader.storage().resolve("raft"), filePattern);
         FileCorruption.flipBit(file, Files.size(file) * 2 / 3, 0);
 
         lagging.start();
 
         lagging.log().awaitMessage("discarded a snapshot from the leader");
-        leader.log().awaitMessage("CORRUPT");
-        assertThat(cluster.cli().run("doctor").out()).containsPattern(leader + ": .*CORRUPT");
-        cluster.cli().runChecked("undrain", healthy);
+        leader.log().awaitMessage("rebuilding the store from memory");
         cluster.awaitAllReady();
-        assertThat(cluster.leader()).isNotEqualTo(leader);
+        assertThat(cluster.leader()).isEqualTo(leader);
         assertRestartsFromLocalState(lagging, cluster);
+    }
+
+    /** The heap has room for the groups, but not for a copy of them. */
+    @Test
+    void sendsSnapshotThatWouldNotFitIntoHeap(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster()
+                .nodes(1)
+                .program(Program.withHeap("64m"))
+                .flags("--raft.snapshot-log-size=8MiB")
+                .start();
+        ClusterNode leader = cluster.node("n1");
+        String body = "m{text=\"" + randomText(400_000) + "\"} 1\n";
+        for (int i = 0; i < 66; i++) {
+            assertThat(leader.gateway().push("/job/j" + i, body).status()).isEqualTo(200);
+        }
+        Cli cli = cluster.cli();
+        cli.runChecked("snapshot", "create");
+        ClusterNode joining = cluster.addJoiningNode("n2");
+        joining.start();
+
+        cli.runChecked("member", "add", cluster.memberSpec(joining), "--wait=30s", "--timeout=60s");
+
+        joining.log().awaitMessage(INSTALLED);
+        assertThat(leader.gateway().push("/job/after", "m 1\n").status()).isEqualTo(200);
+        assertThat(leader.log().lines()).noneMatch(line -> line.contains("NOMEMORY"));
+    }
+
+    @Tag("long")
+    @Test
+    void attemptsToReachDeadMemberRetainNoSnapshots(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster()
+                .flags(SMALL_SNAPSHOTS)
+                .flags(TestCluster.LONG_ELECTION_TIMEOUT)
+                .start();
+        ClusterNode leader = cluster.leader();
+        ClusterNode dead = cluster.followers().get(0);
+        dead.kill();
+        String silence =
+                "quorumgate_raft_follower_silence_seconds{instance=\"%s\",member=\"%s\"}".formatted(leader, dead);
+        Await.until(
+                "the member counts as down",
+                () -> leader.gateway().nodeMetrics().value(silence) > 11);
+        Scenario.start(run, cluster).startLoad(List.of(leader), BODY_BYTES);
+        awaitLogPurged(List.of(leader), 10);
+
+        // Ratis starts another transfer at least every 8 s.
+        Await.until(Instant.now().plusSeconds(20));
+
+        awaitLogPurged(List.of(leader), appliedIndex(leader));
     }
 
     /** The leader takes many snapshots during the transfer, and normally retains only the latest two. */

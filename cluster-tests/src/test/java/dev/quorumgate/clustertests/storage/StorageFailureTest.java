@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.Await;
+import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Directories;
@@ -60,7 +61,8 @@ class StorageFailureTest {
                 .last()
                 .asString()
                 .startsWith("quorumgate serve: the Raft log in '" + victim.storage())
-                .contains("is damaged", "put an intact copy of the data directory back");
+                .contains("is damaged", "put an intact copy of the data directory back", "quorumgate member replace");
+        replaceWithEmptyNode(cluster, victim);
         load.awaitMorePushes(PUSHES);
         scenario.stopAndVerify();
     }
@@ -145,6 +147,17 @@ class StorageFailureTest {
                         && line.contains("truncated at byte " + lastEntryOffset + " of log segment '" + segment + "'"));
     }
 
+    /** Follows the advice of a startup error. */
+    private static void replaceWithEmptyNode(TestCluster cluster, ClusterNode broken) throws Exception {
+        Directories.deleteContents(broken.storage());
+        cluster.unregister(broken);
+        Cli cli = cluster.cli();
+        ClusterNode empty = cluster.addJoiningNodeAt(broken.address(), broken.storage(), broken.name());
+        empty.start();
+        cli.runChecked("member", "replace", broken.name(), "--wait=60s");
+        TestCluster.awaitReady(empty);
+    }
+
     private static ClusterNode startWithPushes(TestRun run, int pushes) throws Exception {
         ClusterNode node = run.cluster().nodes(1).start().node("n1");
         for (int i = 0; i < pushes; i++) {
@@ -173,7 +186,8 @@ class StorageFailureTest {
                 .last()
                 .asString()
                 .startsWith("quorumgate serve: snapshot '" + victim.storage())
-                .contains("is damaged", "Stop another member, copy its newest directory");
+                .contains("is damaged", "start this node with an empty data directory", "quorumgate member replace");
+        replaceWithEmptyNode(cluster, victim);
         load.awaitMorePushes(PUSHES);
         scenario.stopAndVerify();
     }

@@ -147,7 +147,7 @@ class UpgradeTest {
                 "the store in '",
                 "has format 99, this program reads up to " + GroupStore.FORMAT_VERSION
                         + "; upgrade it, the data is intact");
-        assertThat(node.log().lines()).last().asString().doesNotContain("damaged", "copy its newest directory");
+        assertThat(node.log().lines()).last().asString().doesNotContain("damaged", "Stop another member");
     }
 
     @Test

@@ -4,6 +4,7 @@ import static dev.quorumgate.clustertests.wiring.Nodes.push;
 import static dev.quorumgate.clustertests.wiring.Nodes.scrape;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.recovery.BackupFile;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -11,6 +12,7 @@ import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import dev.quorumgate.clustertests.harness.machine.WrongClock;
 import dev.quorumgate.clustertests.harness.programs.Pushgateway;
 import dev.quorumgate.clustertests.storage.FileCorruption;
@@ -128,19 +130,23 @@ class DataCommandsTest {
                 .isGreaterThanOrEqualTo(appliedIndex);
     }
 
-    /** Uses CORRUPT, because the monitors clear the other alarms by themselves. */
+    /** The node raises CORRUPT only if it cannot write a new snapshot either. */
     @Test
     void clearsAlarmOnceItsCauseIsResolved(TestRun run) throws Exception {
-        ClusterNode damaged = run.cluster().startSingle("damaged");
+        FaultyDisks disks = FaultyDisks.create(run);
+        ClusterNode damaged = run.cluster()
+                .commandPrefix("damaged", disks.commandPrefix("damaged"))
+                .startSingle("damaged");
         InProcessCli admin = InProcessCli.of(damaged);
         push(damaged, "/job/a", "m 1\n");
         admin.runChecked("snapshot", "create");
-        Path table = FileCorruption.findNewestFile(damaged.storage().resolve("raft"), ".*\\.sst");
-        FileCorruption.invertByte(table, 0);
-        admin.run("backup", "save", run.directory("backups").resolve("unreadable.qgb"));
+        FileCorruption.invertByte(
+                FileCorruption.findNewestFile(damaged.storage().resolve("raft"), ".*\\.sst"), 0);
+        disks.fail(damaged);
+        admin.run("snapshot", "create");
+        Nodes.awaitAlarm(damaged, Alarm.Kind.CORRUPT);
         assertThat(admin.run("alarm", "clear").exitCode()).isEqualTo(REFUSED);
-        FileCorruption.invertByte(table, 0);
-        assertThat(admin.runChecked("alarm", "list").out()).contains("CORRUPT");
+        disks.heal(damaged);
 
         admin.runChecked("alarm", "clear");
 

@@ -14,12 +14,9 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
-import dev.quorumgate.clustertests.storage.FileCorruption;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HexFormat;
-import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -51,7 +48,7 @@ class MonitorsTest {
     void lowDiskSpaceRejectsPushesAndCompactsLog(TestRun run) throws Exception {
         long freeBytes = Files.getFileStore(run.directory("disk")).getUsableSpace();
         ClusterNode node = run.cluster()
-                .flags("--storage.reserve=" + (freeBytes * 3 / 2 >> 20) + "MiB")
+                .flags("--storage.reserve=" + (freeBytes * 3 / 2 / (1 << 20)) + "MiB")
                 .startSingle("n1");
 
         awaitAlarm(node, Alarm.Kind.NOSPACE);
@@ -81,27 +78,17 @@ class MonitorsTest {
     }
 
     @Test
-    void reportsWhyMemberExitedAndCorruptSnapshotThatItWouldReceive(TestRun run) throws Exception {
-        TestCluster cluster = run.cluster()
-                .flags("--raft.snapshot-log-size=256KiB", TestCluster.LONG_ELECTION_TIMEOUT)
-                .start();
-        ClusterNode leader = cluster.leader();
-        InProcessCli cli = InProcessCli.of(leader);
-        ClusterNode failed = cluster.followers().get(0);
+    void reportsWhyMemberExited(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().nodes(2).start();
+        ClusterNode failed = cluster.node("n2");
 
         Directories.delete(failed.storage());
         failed.process().awaitExit();
-        assertThat(cli.runChecked("status", "-o", "json").out()).contains("was deleted while this node was running");
 
-        Random random = new Random(1);
-        for (int i = 0; i < 130; i++) {
-            byte[] incompressible = new byte[3 << 10];
-            random.nextBytes(incompressible);
-            push(leader, "/job/a", "m{text=\"" + HexFormat.of().formatHex(incompressible) + "\"} 1\n");
-        }
-        cli.runChecked("snapshot", "create", leader);
-        FileCorruption.invertByte(FileCorruption.findNewestFile(leader.storage().resolve("raft"), ".*\\.sst"), 0);
-        awaitAlarm(leader, Alarm.Kind.CORRUPT);
+        assertThat(InProcessCli.of(cluster.node("n1"))
+                        .runChecked("status", "-o", "json")
+                        .out())
+                .contains("was deleted while this node was running");
     }
 
     /** Both voters are running, but the one with a hung disk cannot store its vote. */

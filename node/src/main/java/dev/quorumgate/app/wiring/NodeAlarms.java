@@ -37,7 +37,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -54,6 +53,7 @@ public final class NodeAlarms implements PeerNotifications {
     private static final long FILE_CHECK_MILLIS = 1000;
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
+    private final RaftNode node;
     private final String nodeName;
     private final AlarmRegistry registry;
     private final PushAdmission admission;
@@ -66,12 +66,6 @@ public final class NodeAlarms implements PeerNotifications {
     private final FsyncMonitor fsyncMonitor;
     private final LeaderMonitor leaderMonitor;
     private final LeaderControlLoop controlLoop;
-
-    /**
-     * Set after construction, because {@link NodeBackups}, which performs the check, also reports corruption to this
-     * class.
-     */
-    private volatile BooleanSupplier snapshotCheck = () -> false;
 
     /**
      * Supplies the status of the certificate files and the web configuration file to the monitors.
@@ -97,6 +91,7 @@ public final class NodeAlarms implements PeerNotifications {
             ShutdownHook shutdownHook,
             Closer monitors)
             throws IOException {
+        this.node = node;
         nodeName = node.id().name();
         registry = healthState.alarmRegistry();
         admission = healthState.pushAdmission();
@@ -135,11 +130,9 @@ public final class NodeAlarms implements PeerNotifications {
 
         monitors.register(
                 "health watch", new HealthMonitor(node, reports, registry, files.certificateExpiry()).start());
-        monitors.register("config watch", new SingleThreadExecutor("config-watch"))
-                .schedulePeriodically(FILE_CHECK_MILLIS, this::checkConfigFiles);
-        monitors.register("snapshot watch", new SingleThreadExecutor("snapshot-watch"))
-                .schedulePeriodically(
-                        FILE_CHECK_MILLIS, () -> node.findSnapshotCorruption().ifPresent(this::onSnapshotCorrupt));
+        SingleThreadExecutor fileThread = monitors.register("file watch", new SingleThreadExecutor("file-watch"));
+        fileThread.schedulePeriodically(FILE_CHECK_MILLIS, this::checkConfigFiles);
+        fileThread.schedulePeriodically(FILE_CHECK_MILLIS, this::checkSnapshot);
     }
 
     AlarmRegistry registry() {
@@ -220,14 +213,18 @@ public final class NodeAlarms implements PeerNotifications {
         }
     }
 
-    /** Raises the CORRUPT alarm for a snapshot with corrupt files, which would make the next startup fail. */
-    public void onSnapshotCorrupt(String detail) {
-        registry.raise(
-                Alarm.Kind.CORRUPT,
-                nodeName,
-                detail
-                        + "; check the disk, and replace this member: quorumgate member replace. A single node may not"
-                        + " start again, so first copy its groups to a new node: quorumgate import");
+    /** Raises an alarm while the snapshot is damaged, which would make the next startup fail. */
+    private void checkSnapshot() {
+        Optional<String> damage = node.unrepairedSnapshotDamage();
+        if (damage.isPresent()) {
+            registry.raise(
+                    Alarm.Kind.CORRUPT,
+                    nodeName,
+                    damage.get() + "; do not restart this node. Check the disk and its free space: the node retries the"
+                            + " repair");
+        } else {
+            registry.clear(Alarm.Kind.CORRUPT, nodeName);
+        }
     }
 
     /** Returns whether an alarm's cause is resolved, and if so clears the alarm, except in a dry run. */
@@ -235,7 +232,10 @@ public final class NodeAlarms implements PeerNotifications {
         boolean isResolved = switch (alarm.kind()) {
             case NOSPACE -> diskMonitor.isReserveFree();
             case CLOCK_SKEW -> controlLoop.isClockInSync(alarm.member());
-            case CORRUPT -> snapshotCheck.getAsBoolean();
+            case CORRUPT ->
+                node.takeSnapshot(SNAPSHOT_TIMEOUT)
+                        .handle((index, failure) -> failure == null)
+                        .join();
             case DIVERGED -> false; // decided by the next replica comparison
             case SLOW_DISK -> fsyncMonitor.isLatencyAcceptable();
             case NOMEMORY -> heapMonitor.hasHeadroom();
@@ -246,11 +246,6 @@ public final class NodeAlarms implements PeerNotifications {
             registry.clear(alarm.kind(), alarm.member());
         }
         return isResolved;
-    }
-
-    /** Sets the function that checks whether the newest snapshot is readable. */
-    public void setSnapshotCheck(BooleanSupplier check) {
-        snapshotCheck = check;
     }
 
     private static void registerHeapConsumers(RaftNode node, NodeConfig config, HeapUsage heapUsage) {

@@ -9,7 +9,6 @@ import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupWriter;
-import dev.quorumgate.storage.rocks.CorruptStoreException;
 import dev.quorumgate.storage.rocks.ReadOnlyStore;
 import dev.quorumgate.storage.rocks.RecordCursor;
 import java.io.IOException;
@@ -18,8 +17,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,41 +29,16 @@ public final class NodeBackups implements BackupSource {
 
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Allows one snapshot check at a time, because each check reads the whole store. */
-    private final Semaphore checkPermit = new Semaphore(1);
-
     private final String nodeName;
     private final String version;
     private final RaftNode raft;
     private final Clock clock;
-    private final Consumer<String> onCorruption;
 
-    public NodeBackups(String nodeName, String version, RaftNode raft, Clock clock, Consumer<String> onCorruption) {
+    public NodeBackups(String nodeName, String version, RaftNode raft, Clock clock) {
         this.nodeName = nodeName;
         this.version = version;
         this.raft = raft;
         this.clock = clock;
-        this.onCorruption = onCorruption;
-    }
-
-    /** Returns whether a current snapshot can be read completely. Returns false if another check is in progress. */
-    public boolean isSnapshotReadable() {
-        if (!checkPermit.tryAcquire()) {
-            logger.info("a check of the newest snapshot is already in progress");
-            return false;
-        }
-        try {
-            writeTo(OutputStream.nullOutputStream(), true);
-            return true;
-        } catch (NodeException | IOException e) {
-            logger.warn("a check of the newest snapshot failed", e);
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        } finally {
-            checkPermit.release();
-        }
     }
 
     @Override
@@ -88,11 +60,8 @@ public final class NodeBackups implements BackupSource {
                     .addKeyValue(
                             "millis",
                             Duration.ofNanos(System.nanoTime() - startNanos).toMillis())
-                    .log("read a snapshot for a backup or a check");
+                    .log("read a snapshot for a backup");
             return snapshot.groupCount();
-        } catch (CorruptStoreException e) {
-            onCorruption.accept(String.valueOf(e.getMessage()));
-            throw e;
         }
     }
 

@@ -213,12 +213,10 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
         return raftIfStarted().filter(raft -> raft.division.isRunning()).map(raft -> raft.progress(settings.storage()));
     }
 
-    /**
-     * Runs the blocking {@link dev.quorumgate.cluster.raft.snapshot.OutgoingSnapshotCheck}, and returns a description
-     * of any snapshot corruption.
-     */
-    public Optional<String> findSnapshotCorruption() {
-        return raftIfStarted().flatMap(raft -> raft.outgoingSnapshot.findCorruption());
+    /** Returns the damage that was found in this node's snapshot and could not be repaired from memory, if any. */
+    public Optional<String> unrepairedSnapshotDamage() {
+        return raftIfStarted()
+                .flatMap(raft -> raft.stateMachine.snapshotWriter().unrepairedDamage());
     }
 
     public RaftSettings settings() {

@@ -168,7 +168,11 @@ final class RatisStarter {
         GroupStateMachine stateMachine = stateMachines.get();
         LocalLog log = new LocalLog(groupId(), stateMachine);
         RaftPortFilter portFilter = new RaftPortFilter(
-                settings.self().id(), settings.tls().map(RatisTls::new), log, stateMachine::isVoteWriteBlocked);
+                settings.self().id(),
+                settings.tls().map(RatisTls::new),
+                log,
+                stateMachine::currentTerm,
+                stateMachine::isVoteWriteBlocked);
         VotingPeriod voting = new VotingPeriod(() -> fencingState.get().quorumSyncLatency());
         // The transport reads this timeout once, for votes and other unary calls. Appenders read it later.
         TimeDuration requestTimeout = RaftServerConfigKeys.Rpc.requestTimeout(properties);

@@ -20,7 +20,6 @@ import dev.quorumgate.cluster.raft.ratis.RatisProperties;
 import dev.quorumgate.cluster.raft.read.LeaderLocator;
 import dev.quorumgate.cluster.raft.read.ReadBarrier;
 import dev.quorumgate.cluster.raft.read.ReadIndexRounds;
-import dev.quorumgate.cluster.raft.snapshot.OutgoingSnapshotCheck;
 import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
 import dev.quorumgate.cluster.raft.snapshot.SnapshotScheduler;
 import dev.quorumgate.cluster.raft.workaround.CommitIndexRequests;
@@ -81,7 +80,6 @@ final class RunningRaft implements Closeable {
     final JoiningNodes joiningNodes;
     final RemovalDetector removal;
     final SnapshotScheduler snapshots;
-    final OutgoingSnapshotCheck outgoingSnapshot;
     final Housekeeping housekeeping;
     private final RaftServer server;
     private final PeerLink link;
@@ -121,7 +119,6 @@ final class RunningRaft implements Closeable {
 
         this.snapshots = new SnapshotScheduler(
                 division, stateMachine.snapshotWriter(), stateMachine.snapshotStorage(), settings);
-        this.outgoingSnapshot = new OutgoingSnapshotCheck(stateMachine.snapshotStorage(), stateMachine.snapshotPins());
         stateMachine.setEntryListener(snapshots::onEntryApplied);
         this.housekeeping =
                 new Housekeeping(division, stateMachine, snapshots, settings, removal, membership, leadership);

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public final class DataLayout {
     /** The advice that error messages give operators for an unusable snapshot. */
     public static final String SNAPSHOT_REMEDY =
-            "Stop another member, copy its newest directory 'raft/*/sm/snapshot.*' to the same place here, and start both; or start this node with an empty data directory and --cluster.join added to its flags, and replace the old member with it: quorumgate member replace";
+            "Stop another member that is up to date, delete the directory 'raft/*/sm' here, copy that directory and the file 'raft/*/current/raft-meta.conf' from the other member, and start both. To keep the other members running, start this node with an empty data directory and --cluster.join added to its flags instead, and replace the old member with it: quorumgate member replace";
 
     static final String IDENTITY = "identity";
     static final String RAFT = "raft";

@@ -33,8 +33,7 @@ public final class ReadOnlyStore implements RecordCursor, Closeable {
     public record Metadata(String clusterId, int formatVersion, long appliedTerm, StateView.Position position) {}
 
     /**
-     * Opens the store in {@code directory}, which must be a copy of a snapshot, because RocksDB writes a log file
-     * there.
+     * Opens the store in {@code directory}, without changing its files.
      *
      * @param origin the path of the original snapshot, for error messages
      * @throws CorruptStoreException if the store is corrupt
@@ -76,12 +75,18 @@ public final class ReadOnlyStore implements RecordCursor, Closeable {
     }
 
     /**
-     * Verifies the checksums of all SST files, and the store's applied log index.
+     * Verifies the checksums of a snapshot's files, and its applied log index.
      *
      * @param expectedIndex the expected log index; a store with a corrupt MANIFEST may open at an earlier index
-     * @throws CorruptStoreException if the store is corrupt
+     * @throws CorruptStoreException if the snapshot is corrupt
      */
-    public void verify(long expectedIndex) throws IOException {
+    public static void verify(Path snapshot, long expectedIndex) throws IOException {
+        try (ReadOnlyStore store = open(snapshot, snapshot)) {
+            store.verify(expectedIndex);
+        }
+    }
+
+    private void verify(long expectedIndex) throws IOException {
         try {
             database.verifyChecksum();
         } catch (RocksDBException e) {

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -42,6 +43,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachineStorage;
 import org.apache.ratis.statemachine.TransactionContext;
@@ -88,6 +90,7 @@ public final class GroupStateMachine extends BaseStateMachine {
     private volatile boolean closing;
     private volatile Optional<VoteFile> voteFile = Optional.empty();
 
+    private volatile LongSupplier currentTerm = () -> 0;
     private final AtomicLong leaderChanges = new AtomicLong();
     private final MaxApplyLatency maxApplyLatency = new MaxApplyLatency(System::nanoTime);
 
@@ -246,6 +249,11 @@ public final class GroupStateMachine extends BaseStateMachine {
         return voteFile.orElseThrow();
     }
 
+    /** Returns this node's Raft term, or 0 before the Ratis server has started. */
+    public long currentTerm() {
+        return currentTerm.getAsLong();
+    }
+
     /** Returns whether Ratis is blocked because the term and vote cannot be written to disk. */
     public boolean isVoteWriteBlocked() {
         return voteFile.filter(VoteFile::isRetryingWrite).isPresent();
@@ -258,6 +266,7 @@ public final class GroupStateMachine extends BaseStateMachine {
                         () -> {
                             super.initialize(server, groupId, storage);
                             DivisionInfo info = server.getDivision(groupId).getInfo();
+                            currentTerm = info::getCurrentTerm;
                             voteFile = Optional.of(VoteFile.install(storage, () -> !info.isAlive()));
                             snapshotStorage.init(storage);
                             snapshotPins.clear();
@@ -309,8 +318,10 @@ public final class GroupStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto members) {
+        // The configuration that accompanies a snapshot has no term. It is the leader's newest, and therefore belongs
+        // to the current term: each leader first appends a configuration, and DeposedLeaderCheck rejects old leaders.
         snapshotStorage.onConfigurationChanged(LogEntryProto.newBuilder()
-                .setTerm(term)
+                .setTerm(term == 0 ? currentTerm() : term)
                 .setIndex(index)
                 .setConfigurationEntry(members)
                 .build());
@@ -344,7 +355,7 @@ public final class GroupStateMachine extends BaseStateMachine {
         try {
             return snapshotWriter.write();
         } catch (IOException e) {
-            return snapshotStorage.newestIndex(); // the next startup replays more of the log
+            return RaftLog.INVALID_LOG_INDEX; // Ratis keeps the log, and the next startup replays it
         }
     }
 

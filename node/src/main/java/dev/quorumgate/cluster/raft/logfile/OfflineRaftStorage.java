@@ -61,7 +61,7 @@ public final class OfflineRaftStorage {
 
     /** Returns all snapshots, newest first. */
     public List<SnapshotDirectory> snapshots() throws IOException {
-        Path snapshotRoot = DataLayout.snapshotsDirectory(groupDirectory);
+        Path snapshotRoot = SnapshotRoot.find(groupDirectory);
         return Files.isDirectory(snapshotRoot) ? SnapshotDirectory.list(snapshotRoot) : List.of();
     }
 
@@ -89,7 +89,7 @@ public final class OfflineRaftStorage {
                 openLog().scan().lastIntact().term(), newestSnapshotPosition().term());
     }
 
-    private LogPosition newestSnapshotPosition() throws IOException {
+    LogPosition newestSnapshotPosition() throws IOException {
         return snapshots().stream().map(SnapshotDirectory::position).findFirst().orElse(LogPosition.START);
     }
 

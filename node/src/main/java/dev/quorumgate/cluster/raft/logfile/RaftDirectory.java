@@ -85,11 +85,10 @@ public final class RaftDirectory {
 
     /**
      * Returns whether the node stopped while receiving its first snapshot. Ratis stores the configuration with the
-     * first chunk, long before the transfer completes. The snapshot root directory is missing only while Ratis replaces
-     * it with the received directory; the data is then in a sibling directory.
+     * first chunk, long before the transfer completes.
      */
-    private boolean isReceivingFirstSnapshot() {
-        return appliedIndexFile.isEmptyLogAllowed() && Files.isDirectory(DataLayout.snapshotsDirectory(groupDirectory));
+    private boolean isReceivingFirstSnapshot() throws IOException {
+        return appliedIndexFile.isEmptyLogAllowed() && Files.isDirectory(SnapshotRoot.find(groupDirectory));
     }
 
     /** Prepares the directory for this version's first startup. On return, the term and vote are on disk. */

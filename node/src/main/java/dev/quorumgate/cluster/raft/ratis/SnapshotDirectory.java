@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.raft.ratis;
 
 import dev.quorumgate.cluster.model.LogPosition;
+import dev.quorumgate.storage.directory.DurableFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,6 +63,13 @@ public record SnapshotDirectory(Path path, LogPosition position) {
     public boolean isFromLeader() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
             return files.anyMatch(SnapshotDirectory::isDigestFile);
+        }
+    }
+
+    /** Makes {@link #isFromLeader} give the same result for the directory that will replace this snapshot. */
+    public void copyOriginTo(Path replacement) throws IOException {
+        if (isFromLeader()) {
+            DurableFile.replace(replacement.resolve("origin" + DIGEST_SUFFIX), new byte[0]);
         }
     }
 

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -37,23 +36,14 @@ public final class IncomingSnapshots {
     synchronized void verifyAndSyncNewest() throws IOException {
         try {
             Path transfer = listTransfers().get(0);
-            verify(SnapshotDirectory.list(transfer).stream()
+            SnapshotDirectory snapshot = SnapshotDirectory.list(transfer).stream()
                     .findFirst()
-                    .orElseThrow(() -> new IOException("it has no files")));
+                    .orElseThrow(() -> new IOException("it has no files"));
+            ReadOnlyStore.verify(snapshot.path(), snapshot.position().index());
             DurableFile.syncRecursively(directory);
         } catch (IOException e) {
             WorkingCopy.deleteRecursively(directory);
             throw new IOException("discarded a snapshot from the leader: " + e.getMessage(), e);
-        }
-    }
-
-    private void verify(SnapshotDirectory snapshot) throws IOException {
-        Path copy = directory.resolve("verification");
-        WorkingCopy.create(Optional.of(snapshot.path()), copy);
-        try (ReadOnlyStore store = ReadOnlyStore.open(copy, snapshot.path().getFileName())) {
-            store.verify(snapshot.position().index());
-        } finally {
-            WorkingCopy.deleteRecursively(copy);
         }
     }
 

@@ -44,11 +44,6 @@ public final class PinnedSnapshot implements Closeable {
         return copyInfo.size().series();
     }
 
-    /** Checks the snapshot for corruption, using {@link ReadOnlyStore#verify}. */
-    void verify() throws IOException {
-        store.verify(copyInfo.index());
-    }
-
     /** Returns a single-use cursor over all records in the snapshot. */
     public RecordCursor records() {
         return store;

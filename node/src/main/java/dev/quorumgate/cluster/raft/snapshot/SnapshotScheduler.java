@@ -19,6 +19,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * snapshots on its apply thread, which would block pushes. Thread-safe.
  */
 public final class SnapshotScheduler implements AutoCloseable {
+    /** The interval between checks of the newest snapshot, as a multiple of their duration. */
+    private static final int CHECK_INTERVAL_FACTOR = 20;
+
+    private static final long CHECK_INTERVAL_NANOS_MIN = TimeUnit.SECONDS.toNanos(10);
+
     private final RatisDivision division;
     private final SnapshotWriter writer;
     private final SnapshotStorage snapshotStorage;
@@ -28,6 +33,9 @@ public final class SnapshotScheduler implements AutoCloseable {
     private final AtomicBoolean isAutoSnapshotQueued = new AtomicBoolean();
 
     private volatile long purgedIndex = -1;
+
+    /** Confined to the executor's thread. */
+    private long nextCheckNanos = System.nanoTime();
 
     public SnapshotScheduler(
             RatisDivision division, SnapshotWriter writer, SnapshotStorage snapshotStorage, RaftSettings settings) {
@@ -57,13 +65,28 @@ public final class SnapshotScheduler implements AutoCloseable {
     }
 
     /**
-     * Retries a failed snapshot if it is still due, and purges log entries that were retained during a snapshot
-     * transfer. Call about once a second.
+     * Retries a failed snapshot or repair, and purges log entries that were retained during a snapshot transfer. Also
+     * checks the newest snapshot while another member needs it, or while no newer one can be taken. Call about once a
+     * second.
      */
     public void runMaintenance() {
         takeSnapshotIfDue();
+        if (snapshotStorage.isNewestBeingSent()
+                || writer.hasLastSnapshotFailed()
+                || writer.unrepairedDamage().isPresent()) {
+            executor.run(this::checkNewestIfDue);
+        }
         if (snapshotStorage.purgeableLogIndex() > purgedIndex) {
             executor.run(() -> purgeLog(snapshotStorage.purgeableLogIndex()));
+        }
+    }
+
+    private void checkNewestIfDue() {
+        long startNanos = System.nanoTime();
+        if (startNanos - nextCheckNanos >= 0) {
+            writer.repairNewestIfDamaged();
+            nextCheckNanos = startNanos
+                    + Math.max(CHECK_INTERVAL_NANOS_MIN, CHECK_INTERVAL_FACTOR * (System.nanoTime() - startNanos));
         }
     }
 
@@ -76,7 +99,7 @@ public final class SnapshotScheduler implements AutoCloseable {
     }
 
     /**
-     * Takes a snapshot, unless the newest snapshot is up to date.
+     * Takes a snapshot, unless the newest snapshot is up to date and intact.
      *
      * @return the log index of the newest snapshot; fails with an {@link IOException} if no snapshot could be taken
      */

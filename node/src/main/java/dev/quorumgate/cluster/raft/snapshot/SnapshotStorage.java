@@ -2,12 +2,16 @@ package dev.quorumgate.cluster.raft.snapshot;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
+import dev.quorumgate.cluster.raft.workaround.BoundedAppenders;
 import dev.quorumgate.cluster.raft.workaround.ConfigurationCopy;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.directory.DurableFile;
+import dev.quorumgate.storage.rocks.CorruptStoreException;
+import dev.quorumgate.storage.rocks.ReadOnlyStore;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -36,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link SnapshotWriter} writes the snapshots. The newest snapshot's metadata is cached, because many threads read
  * it. This object's lock keeps the newest snapshot in place while it is copied.
  */
-public final class SnapshotStorage implements StateMachineStorage {
+public final class SnapshotStorage implements StateMachineStorage, BoundedAppenders.TransferListener {
 
     /**
      * The number of snapshots to retain. With two, a transfer in progress keeps its files while the next snapshot is
@@ -48,6 +52,9 @@ public final class SnapshotStorage implements StateMachineStorage {
      * receiver afterwards needs the log that follows the snapshot.
      */
     private static final Duration TRANSFER_GRACE_PERIOD = Duration.ofMinutes(5);
+
+    /** Marks a verified snapshot that replaces a corrupt one, because a rename cannot overwrite a directory. */
+    private static final String REPLACEMENT_SUFFIX = ".repaired";
 
     private @Nullable Path directory;
     private volatile @Nullable IncomingSnapshots incoming;
@@ -87,6 +94,7 @@ public final class SnapshotStorage implements StateMachineStorage {
                 new ConfigurationCopy(storage.getStorageDir().getRoot().toPath()));
         Files.createDirectories(directory());
         WorkingCopy.deleteRecursively(stagingDirectory());
+        finishReplacement();
         reload();
     }
 
@@ -127,6 +135,11 @@ public final class SnapshotStorage implements StateMachineStorage {
                 .reduce(previousIndex, Math::min);
     }
 
+    @Override
+    public void onSending(TermIndex snapshot) {
+        lastSentNanos.put(snapshot, System.nanoTime());
+    }
+
     private boolean isBeingSent(TermIndex snapshot) {
         Long lastSent = lastSentNanos.get(snapshot);
         return lastSent != null && System.nanoTime() - lastSent < TRANSFER_GRACE_PERIOD.toNanos();
@@ -152,6 +165,20 @@ public final class SnapshotStorage implements StateMachineStorage {
         return info == null ? RaftLog.INVALID_LOG_INDEX : info.getIndex();
     }
 
+    /** Verifies the newest snapshot, if any. Ratis cannot send it if a file has changed, even one that RocksDB ignores. */
+    void verifyNewest() throws IOException {
+        SnapshotInfo info = newest;
+        if (info == null) {
+            return;
+        }
+        ReadOnlyStore.verify(directoryOf(info.getTermIndex()).path(), info.getIndex());
+        for (FileInfo file : info.getFiles()) {
+            if (Files.notExists(file.getPath()) || Files.size(file.getPath()) != file.getFileSize()) {
+                throw new CorruptStoreException("file '" + file.getPath() + "' is missing, or its size has changed");
+            }
+        }
+    }
+
     Optional<Path> newestDirectory() {
         SnapshotInfo info = newest;
         return info == null
@@ -160,22 +187,46 @@ public final class SnapshotStorage implements StateMachineStorage {
     }
 
     /**
-     * Adds the checkpoint that {@code writer} produces as the newest snapshot. A crash leaves either the complete
-     * snapshot or none.
+     * Adds the checkpoint that {@code writer} produces as the newest snapshot, or replaces a corrupt snapshot of the
+     * same log index. A crash leaves the complete new snapshot, or no part of it.
      */
     void add(TermIndex termIndex, Size size, CheckpointWriter writer) throws IOException {
         saveConfiguration();
+        finishReplacement(); // of an earlier attempt that failed
         Path staging = stagingDirectory();
         WorkingCopy.deleteRecursively(staging);
         writer.writeTo(staging);
         SnapshotDirectory snapshot = directoryOf(termIndex);
         synchronized (this) {
-            Files.move(staging, snapshot.path(), StandardCopyOption.ATOMIC_MOVE);
-            DurableFile.sync(directory());
             long oldNewestIndex = newestIndex();
+            if (Files.exists(snapshot.path())) {
+                snapshot.copyOriginTo(staging);
+                Files.move(
+                        staging,
+                        directory().resolve(snapshot.path().getFileName() + REPLACEMENT_SUFFIX),
+                        StandardCopyOption.ATOMIC_MOVE);
+                DurableFile.sync(directory());
+                finishReplacement();
+            } else {
+                Files.move(staging, snapshot.path(), StandardCopyOption.ATOMIC_MOVE);
+            }
+            DurableFile.sync(directory());
             setNewestSnapshot(snapshot);
-            previousIndex = oldNewestIndex;
+            previousIndex = oldNewestIndex < termIndex.getIndex() ? oldNewestIndex : previousIndex;
             newestSize = Optional.of(size);
+        }
+    }
+
+    /** Moves a complete replacement into the place of its corrupt snapshot. Can be repeated after a crash. */
+    private synchronized void finishReplacement() throws IOException {
+        try (DirectoryStream<Path> replacements = Files.newDirectoryStream(directory(), "*" + REPLACEMENT_SUFFIX)) {
+            for (Path replacement : replacements) {
+                String name = replacement.getFileName().toString();
+                Path corrupt =
+                        replacement.resolveSibling(name.substring(0, name.length() - REPLACEMENT_SUFFIX.length()));
+                WorkingCopy.deleteRecursively(corrupt);
+                Files.move(replacement, corrupt, StandardCopyOption.ATOMIC_MOVE);
+            }
         }
     }
 
@@ -286,16 +337,6 @@ public final class SnapshotStorage implements StateMachineStorage {
         List<FileInfo> files = snapshot.listFiles().stream()
                 .map(path -> new FileInfo(path, null))
                 .toList();
-        return new FileListSnapshotInfo(files, snapshot.termIndex()) {
-            /**
-             * Returns the snapshot's files, and records that the snapshot is being sent. Ratis calls this method before
-             * sending each chunk, and otherwise only to report an error.
-             */
-            @Override
-            public List<FileInfo> getFiles() {
-                lastSentNanos.put(getTermIndex(), System.nanoTime());
-                return super.getFiles();
-            }
-        };
+        return new FileListSnapshotInfo(files, snapshot.termIndex());
     }
 }

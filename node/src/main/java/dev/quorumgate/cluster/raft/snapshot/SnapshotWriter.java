@@ -25,6 +25,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes the applied state to the RocksDB store and to snapshots, and loads it back. One lock is held throughout a
  * snapshot, so that the store cannot advance past the snapshot; store updates are skipped in the meantime. Thread-safe.
+ *
+ * <p>Memory holds the complete state. If a snapshot's files are corrupt, the writer therefore rebuilds the store from
+ * memory, and replaces the snapshot.
  */
 public final class SnapshotWriter {
     private static final Logger logger = LoggerFactory.getLogger(SnapshotWriter.class);
@@ -55,6 +58,8 @@ public final class SnapshotWriter {
 
     private volatile boolean hasFailed;
     private volatile boolean isApplyBlocked;
+    private volatile boolean wasStoreDamaged;
+    private volatile Optional<String> unrepairedDamage = Optional.empty();
 
     /**
      * Creates the writer.
@@ -108,18 +113,20 @@ public final class SnapshotWriter {
         logBytesAtSnapshot = 0;
         rulesVersionAtSnapshot = state.view().rules().version();
         hasFailed = false;
+        unrepairedDamage = Optional.empty();
         return state;
     }
 
     /**
-     * Returns whether a snapshot is due, because the log has grown enough or the rules have changed. A node that
+     * Returns whether a snapshot is due, because the log has grown enough, the store was damaged, or the rules have changed. A node that
      * restarts without a quorum serves its snapshot, which should therefore contain the current access rules.
      */
     boolean isSnapshotDue() {
         AppliedState state = latestState.get();
         return state.index() - snapshotStorage.newestIndex() >= settings.snapshotEntries()
                 || logBytesSinceSnapshot() >= settings.snapshotLogBytes()
-                || state.view().rules().version() != rulesVersionAtSnapshot;
+                || state.view().rules().version() != rulesVersionAtSnapshot
+                || wasStoreDamaged;
     }
 
     boolean hasLastSnapshotFailed() {
@@ -131,9 +138,14 @@ public final class SnapshotWriter {
         return Math.max(0, latestState.get().logBytes() - logBytesAtSnapshot);
     }
 
+    /** Returns the damage that was found in the store's files and could not be repaired, if any. */
+    public Optional<String> unrepairedDamage() {
+        return unrepairedDamage;
+    }
+
     /**
-     * Writes a snapshot of the latest state, unless the newest snapshot is up to date. Returns the newest snapshot's
-     * log index.
+     * Writes a snapshot of the latest state, unless the newest snapshot is up to date and intact. Returns the newest
+     * snapshot's log index.
      */
     public long write() throws IOException {
         lock.lock();
@@ -141,12 +153,18 @@ public final class SnapshotWriter {
             AppliedState state = latestState.get();
             // Set even if the snapshot fails, to avoid retrying every second on a full disk.
             rulesVersionAtSnapshot = state.view().rules().version();
-            if (isInstallingSnapshot()) {
-                throw new IOException("this node is installing a snapshot from the leader; try again in a moment");
+            wasStoreDamaged = false;
+            requireRunning();
+            try {
+                if (state.index() > snapshotStorage.newestIndex()) {
+                    addSnapshot(state);
+                } else {
+                    snapshotStorage.verifyNewest();
+                }
+            } catch (IOException e) {
+                repair(state, e);
             }
-            if (state.index() > snapshotStorage.newestIndex()) {
-                addSnapshot(state);
-            }
+            unrepairedDamage = Optional.empty();
             hasFailed = false;
             return snapshotStorage.newestIndex();
         } catch (IOException | RuntimeException | Error e) {
@@ -160,10 +178,51 @@ public final class SnapshotWriter {
         }
     }
 
-    private void addSnapshot(AppliedState state) throws IOException {
+    /** Verifies the newest snapshot, and replaces it if it is damaged. A failure is logged. */
+    void repairNewestIfDamaged() {
+        lock.lock();
+        try {
+            requireRunning();
+            try {
+                snapshotStorage.verifyNewest();
+            } catch (IOException e) {
+                repair(latestState.get(), e);
+            }
+            unrepairedDamage = Optional.empty();
+        } catch (IOException e) {
+            logger.warn("cannot verify or repair the newest snapshot: {}", e.getMessage());
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Fails unless the state in memory is complete, and no other thread can replace the snapshots. */
+    private void requireRunning() throws IOException {
+        if (isInstallingSnapshot()) {
+            throw new IOException("this node is installing a snapshot from the leader; try again in a moment");
+        }
         if (store.isClosed()) {
             throw new IOException("this node is stopping");
         }
+    }
+
+    /** Rebuilds the store and writes a snapshot if the failure indicates damage, and otherwise rethrows the failure. */
+    private void repair(AppliedState state, IOException failure) throws IOException {
+        if (!CorruptStoreException.indicatesDamage(failure)) {
+            throw failure;
+        }
+        logger.error("rebuilding the store from memory; check the disk: {}", failure.getMessage());
+        store.discardFiles();
+        try {
+            addSnapshot(state);
+        } catch (IOException e) {
+            String message = failure.getMessage() + "; the repair failed: " + e.getMessage();
+            unrepairedDamage = Optional.of(message);
+            throw new IOException(message, e);
+        }
+    }
+
+    private void addSnapshot(AppliedState state) throws IOException {
         long startNanos = System.nanoTime();
         writeToStore(state);
         requireDiskSpace();
@@ -193,6 +252,10 @@ public final class SnapshotWriter {
             writeToStore(latestState.get());
         } catch (IOException e) {
             logger.warn("cannot write the store, and will try again: {}", e.getMessage());
+            // The newest snapshot shares the store's files.
+            if (CorruptStoreException.indicatesDamage(e)) {
+                wasStoreDamaged = true;
+            }
         } finally {
             lock.unlock();
         }

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,7 @@ public final class ConfigurationCopy {
     public ConfigurationCopy(Path groupDirectory) {
         this.file = DataLayout.logDirectory(groupDirectory).resolve(FILE_NAME);
         this.saved = read();
+        this.latest = saved;
     }
 
     private @Nullable LogEntryProto read() {
@@ -49,8 +51,14 @@ public final class ConfigurationCopy {
     /**
      * Copies a configuration that Ratis has just tried to write. Each new leader appends the unchanged membership
      * again; deferring that copy until the next snapshot saves two fsyncs per failover.
+     *
+     * <p>Ignores an older configuration, which a member may replay after a restart, or while it receives a snapshot. The
+     * term is compared first, because a new leader can replace an uncommitted configuration at a lower index.
      */
     public synchronized void onConfigurationChanged(LogEntryProto configuration) {
+        if (latest != null && TermIndex.valueOf(configuration).compareTo(TermIndex.valueOf(latest)) < 0) {
+            return;
+        }
         latest = configuration;
         if (saved != null && saved.getConfigurationEntry().equals(configuration.getConfigurationEntry())) {
             return;

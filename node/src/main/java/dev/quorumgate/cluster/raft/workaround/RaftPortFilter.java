@@ -4,6 +4,7 @@ import dev.quorumgate.cluster.raft.ratis.RatisTls;
 import dev.quorumgate.storage.directory.NodeId;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -23,6 +24,7 @@ public final class RaftPortFilter {
     private final NodeId self;
     private final Optional<RatisTls> tls;
     private final AppendReplyInterceptor.LogIndexes log;
+    private final LongSupplier currentTerm;
     private final BooleanSupplier isVoteWriteBlocked;
 
     /**
@@ -35,7 +37,9 @@ public final class RaftPortFilter {
             NodeId self,
             Optional<RatisTls> tls,
             AppendReplyInterceptor.LogIndexes log,
+            LongSupplier currentTerm,
             BooleanSupplier isVoteWriteBlocked) {
+        this.currentTerm = currentTerm;
         this.isVoteWriteBlocked = isVoteWriteBlocked;
         this.self = self;
         this.tls = tls;
@@ -55,6 +59,7 @@ public final class RaftPortFilter {
             tls.ifPresent(each -> each.configureServer(builder));
             return builder.intercept(new AppendReplyInterceptor(log))
                     .intercept(votingPeriod)
+                    .intercept(new DeposedLeaderCheck(currentTerm))
                     .intercept(new RecipientCheck(self))
                     .intercept(fencing)
                     .intercept(new ReplicationOnlyInterceptor());

@@ -3,6 +3,7 @@ package dev.quorumgate.cluster.raft.logfile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorumgate.cluster.raft.ratis.LogSegmentFile;
 import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -23,6 +24,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that startup detects any log corruption, but tolerates an incomplete last write. The tests write segments with
@@ -58,6 +61,17 @@ class LogCheckTest {
     @Test
     void doesNotChangeAnIntactLog() throws Exception {
         assertAccepted(Files.readAllBytes(openSegment));
+    }
+
+    /** The log ends with entry 15 of term 3. */
+    @ParameterizedTest
+    @CsvSource({"2_3, true", "3_15, true", "3_16, false", "4_15, false", "4_12, false"})
+    void deletesLogOnlyIfSnapshotIsNewer(String snapshotPosition, boolean isKept) throws Exception {
+        Files.createDirectories(logDirectory.resolveSibling("sm").resolve("snapshot." + snapshotPosition));
+
+        runLogCheck();
+
+        assertThat(LogSegmentFile.list(logDirectory)).hasSize(isKept ? 3 : 0);
     }
 
     /** Flips every bit of the entry lengths and checksums, and a sample of the payload bits. */

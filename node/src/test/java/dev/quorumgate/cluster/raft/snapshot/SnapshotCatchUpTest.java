@@ -4,7 +4,6 @@ import static dev.quorumgate.cluster.raft.LocalCluster.TIMEOUT;
 import static dev.quorumgate.cluster.raft.LocalCluster.awaitResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.LocalCluster;
@@ -15,7 +14,9 @@ import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,29 +54,88 @@ class SnapshotCatchUpTest {
     }
 
     @Test
-    void corruptSnapshotIsDiscardedByFollowerAndDetectedByLeader() throws Exception {
+    void corruptSnapshotIsDiscardedByFollowerAndRepairedByLeader() throws Exception {
         Member lagging = cluster.follower();
         cluster.stop(lagging);
         pushAndCompactLog(cluster.members().withoutMember(lagging).allMembers());
-        Member corruptLeader = cluster.leader();
-        flipBitInSnapshot(corruptLeader);
+        Member leader = cluster.leader();
+        flipBitInSnapshot(leader);
 
         try (LogCapture logs = LogCapture.open()) {
             cluster.start(lagging);
-            await().atMost(TIMEOUT).until(() -> logs.events().toString().contains("installSnapshot failed"));
-        }
+            cluster.awaitAllPushes(lagging);
 
-        assertThat(cluster.node(corruptLeader).findSnapshotCorruption().orElseThrow())
-                .contains("checksum mismatch");
-        cluster.stop(corruptLeader);
+            assertThat(logs.events().toString()).contains("installSnapshot failed", "rebuilding the store from memory");
+        }
+        assertThat(cluster.leader()).isEqualTo(leader);
+    }
+
+    @Test
+    void leaderRepairsSnapshotWhoseFirstFileIsMissing() throws Exception {
+        Member lagging = cluster.follower();
+        cluster.stop(lagging);
+        pushAndCompactLog(cluster.members().withoutMember(lagging).allMembers());
+        Files.delete(SnapshotDirectory.list(snapshotRoot(cluster.leader()))
+                .get(0)
+                .listFiles()
+                .get(0));
+
+        cluster.start(lagging);
+
+        cluster.awaitAllPushes(lagging);
+    }
+
+    /** A crash between the installation of a snapshot and the deletion of the log leaves the same files. */
+    @Test
+    void followingAdviceForCorruptSnapshotRepairsMember() throws Exception {
+        Member damaged = cluster.followers().get(0);
+        Member source = cluster.followers().get(1);
+        cluster.stop(damaged);
+        flipBitInSnapshot(damaged);
         cluster.push();
-        assertThat(cluster.readGroupCount(lagging)).isEqualTo(cluster.pushCount());
+        cluster.push();
+        cluster.awaitAllPushes(source);
+        assertThatThrownBy(() -> cluster.start(damaged)).hasMessageContaining(DataLayout.SNAPSHOT_REMEDY);
+
+        cluster.stop(source);
+        WorkingCopy.deleteRecursively(snapshotRoot(damaged));
+        for (SnapshotDirectory snapshot : SnapshotDirectory.list(snapshotRoot(source))) {
+            WorkingCopy.create(
+                    Optional.of(snapshot.path()),
+                    snapshotRoot(damaged).resolve(snapshot.path().getFileName()));
+        }
+        Files.copy(
+                snapshotRoot(source).resolveSibling("current/raft-meta.conf"),
+                snapshotRoot(damaged).resolveSibling("current/raft-meta.conf"),
+                StandardCopyOption.REPLACE_EXISTING);
+        cluster.start(damaged);
+
+        cluster.push(); // the quorum needs the repaired member
+        assertThat(cluster.readGroupCount(damaged)).isEqualTo(cluster.pushCount());
+    }
+
+    @Test
+    void restartsAfterCrashBetweenRenamesOfInstallation() throws Exception {
+        Member member = cluster.follower();
+        pushAndCompactLog(List.of(member));
+        cluster.stop(member);
+        Path leftover = Files.createDirectory(snapshotRoot(member).resolveSibling("sm.tmp20260101_000000_000"));
+        Files.move(snapshotRoot(member), snapshotRoot(member).resolveSibling("sm.tmp20270101_000000_000"));
+        cluster.push();
+
+        cluster.start(member);
+
+        cluster.awaitAllPushes(member);
+        assertThat(leftover).doesNotExist();
+    }
+
+    private Path snapshotRoot(Member member) {
+        return DataLayout.snapshotsDirectory(
+                DataLayout.raftGroupDirectory(cluster.dataDirectory(member), LocalCluster.ID.toString()));
     }
 
     private void flipBitInSnapshot(Member member) throws IOException {
-        Path snapshots = DataLayout.snapshotsDirectory(
-                DataLayout.raftGroupDirectory(cluster.dataDirectory(member), LocalCluster.ID.toString()));
-        Path table = SnapshotDirectory.list(snapshots).get(0).listFiles().stream()
+        Path table = SnapshotDirectory.list(snapshotRoot(member)).get(0).listFiles().stream()
                 .filter(file -> file.toString().endsWith(".sst"))
                 .findFirst()
                 .orElseThrow();
@@ -90,8 +150,7 @@ class SnapshotCatchUpTest {
         pushAndCompactLog(List.of(member));
         cluster.stop(member);
 
-        WorkingCopy.deleteRecursively(DataLayout.snapshotsDirectory(
-                DataLayout.raftGroupDirectory(cluster.dataDirectory(member), LocalCluster.ID.toString())));
+        WorkingCopy.deleteRecursively(snapshotRoot(member));
 
         assertThatThrownBy(() -> cluster.start(member))
                 .hasMessageContainingAll("starts at index", "the newest snapshot ends at -1");

@@ -20,6 +20,8 @@ import java.util.concurrent.TimeoutException;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -78,6 +80,21 @@ class RaftPortFilterTest {
     void rejectsEntriesForAnotherMember() {
         assertThatThrownBy(() -> awaitResult(send(appendRequest(1, 1).setServerRequest(requestHeader("n3")))))
                 .hasMessageContaining("this is member n1, not n3");
+    }
+
+    @Test
+    void rejectsSnapshotOfEarlierTerm() throws Exception {
+        assertAcknowledges(send(appendRequest(2, 1)), 0);
+        CompletableFuture<InstallSnapshotReplyProto> reply = new CompletableFuture<>();
+
+        RaftServerProtocolServiceGrpc.newStub(connect())
+                .installSnapshot(completing(reply))
+                .onNext(InstallSnapshotRequestProto.newBuilder()
+                        .setServerRequest(requestHeader("n1"))
+                        .setLeaderTerm(1)
+                        .build());
+
+        assertThatThrownBy(() -> awaitResult(reply)).hasMessageContaining("term 1 has ended");
     }
 
     @Test
@@ -155,22 +172,26 @@ class RaftPortFilterTest {
     private CompletableFuture<AppendEntriesReplyProto> send(AppendEntriesRequestProto.Builder request) {
         CompletableFuture<AppendEntriesReplyProto> result = new CompletableFuture<>();
         RaftServerProtocolServiceGrpc.newStub(connect())
-                .appendEntries(new StreamObserver<>() {
-                    @Override
-                    public void onNext(AppendEntriesReplyProto reply) {
-                        result.complete(reply);
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        result.completeExceptionally(failure);
-                    }
-
-                    @Override
-                    public void onCompleted() {}
-                })
+                .appendEntries(completing(result))
                 .onNext(request.build());
         return result;
+    }
+
+    private static <T> StreamObserver<T> completing(CompletableFuture<T> result) {
+        return new StreamObserver<>() {
+            @Override
+            public void onNext(T reply) {
+                result.complete(reply);
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                result.completeExceptionally(failure);
+            }
+
+            @Override
+            public void onCompleted() {}
+        };
     }
 
     private ManagedChannel connect() {
