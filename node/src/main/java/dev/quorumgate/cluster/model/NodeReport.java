@@ -150,6 +150,13 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
         return message.getFollowersList();
     }
 
+    /** Returns a member's replication status, or empty unless the reporting node replicates to it as the leader. */
+    public Optional<Follower> findFollower(NodeId id) {
+        return followers().stream()
+                .filter(follower -> follower.getPeerId().equals(id.toString()))
+                .findFirst();
+    }
+
     /** Returns the nodes that are waiting to be added, or an empty list if the reporting node is not the leader. */
     public List<Member> joiningNodes() {
         return toMembers(message.getWaitingList());

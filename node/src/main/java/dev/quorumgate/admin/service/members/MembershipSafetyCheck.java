@@ -125,7 +125,7 @@ final class MembershipSafetyCheck {
     boolean isHealthy(NodeId id) {
         return view.isHealthy(id)
                 && (id.equals(admin.self().id())
-                        || view.timeSinceLeaderContact(id)
+                        || timeSinceLastResponse(id)
                                 .filter(each -> each.compareTo(RESPONSE_AGE_MAX) <= 0)
                                 .isPresent());
     }
@@ -196,11 +196,11 @@ final class MembershipSafetyCheck {
             reason = "it is not receiving the Raft log";
         } else if (!view.isReplicating(member.id())) {
             reason = view.findReplicationProblem(member.id()).orElseThrow();
-        } else if (view.timeSinceLeaderContact(member.id()).isEmpty()) {
+        } else if (timeSinceLastResponse(member.id()).isEmpty()) {
             reason = "the leader is not currently replicating to it";
-        } else if (view.timeSinceLeaderContact(member.id()).get().compareTo(RESPONSE_AGE_MAX) > 0) {
+        } else if (timeSinceLastResponse(member.id()).get().compareTo(RESPONSE_AGE_MAX) > 0) {
             reason = "the leader has not heard from it for "
-                    + view.timeSinceLeaderContact(member.id()).get().toSeconds() + " s";
+                    + timeSinceLastResponse(member.id()).get().toSeconds() + " s";
         }
         if (!reason.isEmpty()) {
             throw new UnsafeOperationException(
@@ -209,6 +209,16 @@ final class MembershipSafetyCheck {
                     "wait until it has caught up: quorumgate status",
                     false);
         }
+    }
+
+    /**
+     * Returns the time since a follower last responded to this leader, or empty if the leader is not replicating to the
+     * follower.
+     */
+    private Optional<Duration> timeSinceLastResponse(NodeId id) {
+        return view.reportOf(admin.self().id())
+                .flatMap(report -> report.findFollower(id))
+                .map(follower -> Duration.ofMillis(follower.getSilenceMillis()));
     }
 
     /** Checks that no voter advertises a loopback address, which a new member on another machine could not reach. */
