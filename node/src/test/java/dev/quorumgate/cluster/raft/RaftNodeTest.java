@@ -11,6 +11,7 @@ import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.proto.log.LogEntry;
 import dev.quorumgate.state.apply.RandomLog;
@@ -23,7 +24,6 @@ import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.TestStateViews;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.Proposal;
-import dev.quorumgate.storage.rocks.CorruptStoreException;
 import dev.quorumgate.storage.rocks.StoreLoader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -300,7 +300,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void corruptionErrorIncludesSnapshotPath() throws Exception {
+    void pinningRepairsCorruptSnapshotAndLogsItsPath() throws Exception {
         appendRandomCommands(2);
         node.takeSnapshot(Duration.ofSeconds(TIMEOUT_SECONDS)).get();
         Path table = LiveFiles.list(storage.resolve("raft")).keySet().stream()
@@ -312,13 +312,15 @@ class RaftNodeTest {
         Files.delete(table); // the open store shares this file
         Files.write(table, bytes);
 
-        assertThatThrownBy(() -> {
-                    try (PinnedSnapshot pinned = node.pinSnapshot(Duration.ofSeconds(TIMEOUT_SECONDS), false)) {
-                        StoreLoader.load("it", CLUSTER.toString(), pinned.records());
-                    }
-                })
-                .isInstanceOf(CorruptStoreException.class)
-                .hasMessageStartingWith("the store in '" + table.getParent() + "'");
+        try (LogCapture logs = LogCapture.open();
+                PinnedSnapshot pinned = node.pinSnapshot(Duration.ofSeconds(TIMEOUT_SECONDS), false)) {
+            assertThat(StoreLoader.load("it", CLUSTER.toString(), pinned.records())
+                            .view()
+                            .position()
+                            .stateHash())
+                    .isEqualTo(read().position().stateHash());
+            assertThat(logs.events().toString()).contains("the store in '" + table.getParent() + "'");
+        }
     }
 
     @Test
