@@ -85,13 +85,18 @@ public final class NodeProcess {
     public void pause() throws IOException, InterruptedException {
         assumeTrue(Files.isDirectory(Path.of("/proc/self/task")), "skipped: pausing a node needs /proc");
         long pid = requireProcess().pid();
-        Shell.runChecked(List.of("kill", "-STOP", Long.toString(pid)));
+        sendSignal("STOP", pid);
         Await.until(this + " stands still", () -> areAllThreadsStopped(pid));
     }
 
     /** Resumes a paused process with SIGCONT. */
     public void resume() throws IOException, InterruptedException {
-        Shell.runChecked(List.of("kill", "-CONT", Long.toString(requireProcess().pid())));
+        sendSignal("CONT", requireProcess().pid());
+    }
+
+    private static void sendSignal(String name, long pid) throws IOException, InterruptedException {
+        // In a Turkish locale, kill does not find some signal names.
+        Shell.runChecked(List.of("env", "LC_ALL=C", "kill", "-" + name, Long.toString(pid)));
     }
 
     /** Waits for the process to exit, and returns the exit code, which is 137 after SIGKILL. */

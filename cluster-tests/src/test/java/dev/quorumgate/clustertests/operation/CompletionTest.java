@@ -37,7 +37,7 @@ class CompletionTest {
     private static final String ZSH = """
             zmodload zsh/zpty
             zpty -b shell "TERM=dumb ZSH_DISABLE_COMPFIX=true zsh -f -i"
-            zpty -w shell "PS1='ready> '; source $SCRIPT"
+            zpty -w shell "PS1='ready> '; source ${(q)SCRIPT}"
             zpty -w shell "echo loaded-\\$((6 * 7))"
             zpty -r -m shell seen "*loaded-42*"
             zpty -w -n shell "$1"$'\\t'
@@ -75,8 +75,7 @@ class CompletionTest {
         assertThat(completeInFish(script, "quorumgate import --dry")).containsExactly("--dry-run");
         assertThat(completeInFish(script, "quorumgate status --output j")).containsExactly("json");
         assertThat(completeInFish(script, "quorumgate completion f")).containsExactly("fish");
-        assertThat(completeInFish(script, "quorumgate push " + script.getParent() + "/quorumgate.f"))
-                .containsExactly(script.toString());
+        assertThat(completeInFish(script, "quorumgate push quorumgate.f")).containsExactly("quorumgate.fish");
     }
 
     @Test
@@ -105,7 +104,12 @@ class CompletionTest {
 
     private static List<String> completeInFish(Path script, String line) throws Exception {
         return runAndReadLines(
-                        List.of("fish", "--no-config", "-c", "source $SCRIPT; complete -C '" + line + "'"), script)
+                        List.of(
+                                "fish",
+                                "--no-config",
+                                "-c",
+                                "source $SCRIPT; cd (dirname $SCRIPT); complete -C '" + line + "'"),
+                        script)
                 .stream()
                 .map(word -> word.split("\t", 2)[0])
                 .toList();

@@ -92,11 +92,12 @@ class SnapshotTest {
     void syncsReceivedSnapshotBeforeReplacingOldSnapshots(TestRun run) throws Exception {
         assumeTrue(Shell.isOnPath("strace"), "skipped: the program 'strace' is missing");
         Path trace = run.directory("trace").resolve("calls");
-        String tracer = "strace -D -f -y -qq --seccomp-bpf -e trace=fsync,/^rename -o " + trace;
+        List<String> tracer =
+                List.of("strace", "-D", "-f", "-y", "-qq", "--seccomp-bpf", "-etrace=fsync,/^rename", "-o" + trace);
         TestCluster cluster = run.cluster()
                 .nodes(1)
                 .flags(SMALL_SNAPSHOTS)
-                .commandPrefix("n2", List.of(tracer.split(" ")))
+                .commandPrefix("n2", tracer)
                 .start();
         Scenario.start(run, cluster).startLoad(cluster.allNodes(), BODY_BYTES).awaitMorePushes(PUSHES_BEFORE);
         awaitLogPurged(cluster.allNodes(), 2);

@@ -58,7 +58,7 @@ public final class Balancers {
         String address = "127.0.0.1:" + FreePorts.allocate();
         // The default directories are writable only for root.
         String tempPaths = Stream.of("client_body", "proxy", "fastcgi", "uwsgi", "scgi")
-                .map(kind -> kind + "_temp_path " + directory.resolve(kind) + ";")
+                .map(kind -> kind + "_temp_path \"" + directory.resolve(kind) + "\";")
                 .collect(Collectors.joining());
         String config = edit.apply(Files.readString(Build.root().resolve("docker/nginx.conf")))
                 .replace("worker_processes auto", "worker_processes 1")
@@ -70,7 +70,7 @@ public final class Balancers {
             config = config.replace("quorumgate-" + (i + 1) + ":9091", nodes.get(i));
         }
         Path file = Files.writeString(directory.resolve("nginx.conf"), config);
-        String options = "daemon off; pid " + directory.resolve("pid") + ";";
+        String options = "daemon off; pid \"" + directory.resolve("pid") + "\";";
         List<String> command = new ArrayList<>(List.of("prlimit", "--nofile=1024:", NGINX.toString()));
         command.addAll(List.of("-c", file.toString(), "-g", options, "-e", "stderr"));
         run.newProcess(name, command).start();
