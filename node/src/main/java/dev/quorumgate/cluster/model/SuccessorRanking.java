@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 
 /**
  * Orders the voters that could succeed a leader. Every leadership transfer without a named target uses this order. The
- * caller decides which voters are acceptable at all: a leader that is stopping takes any, and an operator's request only
- * a healthy one.
+ * caller decides which voters are acceptable at all: a leader that is stopping takes any, and an operator's request
+ * only a healthy one.
  */
 public final class SuccessorRanking {
     private SuccessorRanking() {}

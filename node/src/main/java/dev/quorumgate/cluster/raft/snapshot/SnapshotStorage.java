@@ -165,7 +165,9 @@ public final class SnapshotStorage implements StateMachineStorage, BoundedAppend
         return info == null ? RaftLog.INVALID_LOG_INDEX : info.getIndex();
     }
 
-    /** Verifies the newest snapshot, if any. Ratis cannot send it if a file has changed, even one that RocksDB ignores. */
+    /**
+     * Verifies the newest snapshot, if any. Ratis cannot send it if a file has changed, even one that RocksDB ignores.
+     */
     void verifyNewest() throws IOException {
         SnapshotInfo info = newest;
         if (info == null) {

@@ -118,8 +118,9 @@ public final class SnapshotWriter {
     }
 
     /**
-     * Returns whether a snapshot is due, because the log has grown enough, the store was damaged, or the rules have changed. A node that
-     * restarts without a quorum serves its snapshot, which should therefore contain the current access rules.
+     * Returns whether a snapshot is due, because the log has grown enough, the store was damaged, or the rules have
+     * changed. A node that restarts without a quorum serves its snapshot, which should therefore contain the current
+     * access rules.
      */
     boolean isSnapshotDue() {
         AppliedState state = latestState.get();

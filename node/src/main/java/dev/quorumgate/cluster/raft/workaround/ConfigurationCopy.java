@@ -52,8 +52,8 @@ public final class ConfigurationCopy {
      * Copies a configuration that Ratis has just tried to write. Each new leader appends the unchanged membership
      * again; deferring that copy until the next snapshot saves two fsyncs per failover.
      *
-     * <p>Ignores an older configuration, which a member may replay after a restart, or while it receives a snapshot. The
-     * term is compared first, because a new leader can replace an uncommitted configuration at a lower index.
+     * <p>Ignores an older configuration, which a member may replay after a restart, or while it receives a snapshot.
+     * The term is compared first, because a new leader can replace an uncommitted configuration at a lower index.
      */
     public synchronized void onConfigurationChanged(LogEntryProto configuration) {
         if (latest != null && TermIndex.valueOf(configuration).compareTo(TermIndex.valueOf(latest)) < 0) {
