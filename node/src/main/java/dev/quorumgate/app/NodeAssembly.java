@@ -322,7 +322,7 @@ final class NodeAssembly implements Closeable {
         webUrl = buildWebUrl(http, replication.bootstrap().self());
         WarmUp warmUp = new WarmUp(services, JavaRuntime.ofThisProcess());
         warmUp.onNodeStarting();
-        components.register("leadership", () -> node.transferLeadershipOnShutdown(admin.recentReports()));
+        components.register("leadership", () -> node.transferLeadershipOnShutdown(admin::recentReports));
         return new Servers(http, admin, warmUp, ruleMetrics, schedule);
     }
 

@@ -152,7 +152,12 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
 
     /** Returns a member's replication status, or empty unless the reporting node replicates to it as the leader. */
     public Optional<Follower> findFollower(NodeId id) {
-        return followers().stream()
+        return findFollower(followers(), id);
+    }
+
+    /** Returns a member's entry in a leader's list of followers, if any. */
+    public static Optional<Follower> findFollower(List<Follower> followers, NodeId id) {
+        return followers.stream()
                 .filter(follower -> follower.getPeerId().equals(id.toString()))
                 .findFirst();
     }

@@ -4,7 +4,6 @@ import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.storage.directory.NodeId;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
@@ -27,10 +26,12 @@ public final class SuccessorRanking {
                 .thenComparing(prefer(view, NodeReport::isReady))
                 .thenComparing(prefer(view, report -> !report.hasAlarm(Alarm.Kind.NOSPACE)))
                 .thenComparing(prefer(view, report -> !report.hasAlarm(Alarm.Kind.CORRUPT)))
-                .thenComparing(
-                        id -> find(followers, id).map(Follower::getLagEntries).orElse(Long.MAX_VALUE))
-                .thenComparing(id ->
-                        find(followers, id).map(Follower::getSilenceMillis).orElse(Long.MAX_VALUE));
+                .thenComparing(id -> NodeReport.findFollower(followers, id)
+                        .map(Follower::getLagEntries)
+                        .orElse(Long.MAX_VALUE))
+                .thenComparing(id -> NodeReport.findFollower(followers, id)
+                        .map(Follower::getSilenceMillis)
+                        .orElse(Long.MAX_VALUE));
         return view.configuration().voters().stream()
                 .map(Member::id)
                 .filter(id -> !id.equals(leader))
@@ -40,11 +41,5 @@ public final class SuccessorRanking {
 
     private static Comparator<NodeId> prefer(ClusterView view, Predicate<NodeReport> condition) {
         return Comparator.comparing(id -> view.reportOf(id).filter(condition).isEmpty());
-    }
-
-    private static Optional<Follower> find(List<Follower> followers, NodeId id) {
-        return followers.stream()
-                .filter(follower -> follower.getPeerId().equals(id.toString()))
-                .findFirst();
     }
 }

@@ -419,9 +419,9 @@ public final class RaftNode implements StateReader, PeerRequests, Membership, Cl
      * Transfers leadership to another voter if this node is the leader, so that the cluster need not wait for an
      * election timeout after shutdown.
      *
-     * @param members the other members' recent reports
+     * @param members supplies the members' recent reports; called only on the leader
      */
-    public void transferLeadershipOnShutdown(ClusterView members) {
+    public void transferLeadershipOnShutdown(Supplier<ClusterView> members) {
         raftIfStarted().ifPresent(raft -> raft.leadership.transferBeforeShutdown(members));
     }
 

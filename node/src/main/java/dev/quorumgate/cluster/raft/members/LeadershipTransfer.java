@@ -4,6 +4,7 @@ import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
+import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.NotLeaderException;
 import dev.quorumgate.cluster.model.SuccessorRanking;
 import dev.quorumgate.cluster.raft.ratis.RatisDivision;
@@ -99,8 +100,11 @@ public final class LeadershipTransfer implements AutoCloseable {
      * Hands over leadership before shutdown if this node is the leader, trying each voter until a transfer succeeds.
      * Blocks the calling thread.
      */
-    public void transferBeforeShutdown(ClusterView members) {
-        for (NodeId candidate : rankCandidates(members)) {
+    public void transferBeforeShutdown(Supplier<ClusterView> members) {
+        if (!division.isReadyLeader()) {
+            return;
+        }
+        for (NodeId candidate : rankCandidates(members.get())) {
             if (!division.isReadyLeader()) {
                 return;
             }
@@ -129,8 +133,7 @@ public final class LeadershipTransfer implements AutoCloseable {
     private List<NodeId> rankCandidates(ClusterView members) {
         List<Follower> followers = division.followers();
         return SuccessorRanking.rank(members, division.self(), followers).stream()
-                .filter(id ->
-                        followers.stream().anyMatch(each -> each.getPeerId().equals(id.toString())))
+                .filter(id -> NodeReport.findFollower(followers, id).isPresent())
                 .toList();
     }
 
