@@ -120,7 +120,14 @@ class RollingUpgradeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {LAST_FORMAT_7_REVISION, FORMAT_8_REVISION, FORMAT_9_REVISION, FORMAT_10_REVISION})
+    @ValueSource(
+            strings = {
+                LAST_FORMAT_7_REVISION,
+                FORMAT_8_REVISION,
+                FORMAT_9_REVISION,
+                FORMAT_10_REVISION,
+                FORMAT_11_REVISION
+            })
     void allowsDowngradeUntilLastVoterUpgradesThenRaisesLogFormat(String revision, TestRun run) throws Exception {
         Program older = OlderBuild.of(revision);
         TestCluster cluster = startWithRules(run, older);
@@ -129,10 +136,12 @@ class RollingUpgradeTest {
         cluster.cli().runChecked("leader", "transfer", "n1");
         assertThat(cluster.node("n1").gateway().get("/ping/job/cron").status()).isEqualTo(200);
 
-        Cli.Result unsupported = cluster.cli()
-                .runWithInput("rules: [{match: '{}', aggregate: true, gauges: sum_recent}]", "rules", "apply", "-");
-        assertThat(unsupported.exitCode()).as("n3 cannot read this mode").isEqualTo(5);
-        assertThat(unsupported.err()).contains("a member runs an earlier version");
+        if (!revision.equals(FORMAT_11_REVISION)) {
+            Cli.Result unsupported = cluster.cli()
+                    .runWithInput("rules: [{match: '{}', aggregate: true, gauges: sum_recent}]", "rules", "apply", "-");
+            assertThat(unsupported.exitCode()).as("n3 cannot read this mode").isEqualTo(5);
+            assertThat(unsupported.err()).contains("a member runs an earlier version");
+        }
 
         restart(cluster, cluster.node("n2"), older);
         cluster.awaitEqualStates();

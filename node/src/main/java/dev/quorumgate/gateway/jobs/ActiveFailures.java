@@ -121,7 +121,26 @@ final class ActiveFailures {
             }
             failureCount = Math.max(failureCount, summary.trailingFailures);
         }
-        return !last.source().countsAsRun() || failureCount >= check.policy().failAfter();
+        return !last.source().countsAsRun()
+                || failureCount >= check.policy().failAfter()
+                || check.check().groups().stream().anyMatch(group -> isCrashLoop(group, last))
+                || countWithDeleted(check, last) >= check.policy().failAfter();
+    }
+
+    /** Returns whether a group starts so often that its history drops the failures before they can be counted. */
+    private static boolean isCrashLoop(GroupRuns group, RunResult last) {
+        return last.isUnfinished()
+                && group.key().equals(last.key())
+                && group.pings().hasOnlyUnfinishedStarts();
+    }
+
+    /** Counts consecutive failures including those of deleted groups, which a job may delete before each run. */
+    private static int countWithDeleted(CheckRuns check, RunResult last) {
+        List<RunResult> results = new ArrayList<>(check.results());
+        results.removeIf(
+                each -> each.source() != last.source() || !hostOf(each, check).equals(hostOf(last, check)));
+        boolean hasDeleted = check.check().hasGroupWith(GroupRuns.Presence.DELETED);
+        return hasDeleted ? countTrailingFailures(RunResult.mergeOverlapping(results, check.policy())) : 0;
     }
 
     private static PeerResults summarizePeers(List<CheckRuns> checks, RunResult.Source source, JobPolicy policy) {

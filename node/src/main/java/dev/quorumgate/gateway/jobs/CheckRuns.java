@@ -1,12 +1,13 @@
 package dev.quorumgate.gateway.jobs;
 
+import com.google.common.base.Suppliers;
 import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.Rule;
-import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.view.Group;
 import java.time.Duration;
@@ -17,7 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -40,9 +43,12 @@ final class CheckRuns {
     private final JobSnapshot job;
     private final Instant now;
     private final long nowNanos;
+    private final Supplier<Duration> defaultLimit;
 
     /** The results that depend on the clock: unfinished runs, and the age of {@code last_success}. */
     private final List<RunResult> timeDependentResults = new ArrayList<>();
+
+    private final StartedRuns startedRuns;
 
     /** All run results. Built lazily, because the state of most checks can be determined without them. */
     private @Nullable List<RunResult> results;
@@ -51,51 +57,31 @@ final class CheckRuns {
     private long firstRunNanos = Long.MAX_VALUE;
     private long lastRunNanos;
     private long longestGapSeconds;
-    private long runningSinceNanos = Long.MAX_VALUE;
-    private long runDeadlineNanos;
 
     CheckRuns(Check check, JobSnapshot job, Instant now) {
+        this(check, job, now, Suppliers.memoize(() -> StartedRuns.learnLimit(check, job)));
+    }
+
+    /** Creates the runs of part of a check, whose default time limit is learned from the whole check. */
+    CheckRuns(Check check, JobSnapshot job, Instant now, Supplier<Duration> defaultLimit) {
+        this.defaultLimit = defaultLimit;
         this.check = check;
         this.job = job;
         this.now = now;
         this.nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
+        this.startedRuns = new StartedRuns(check, job, nowNanos, defaultLimit);
         int remaining = check.groups().size();
         for (GroupRuns runs : check.groups()) {
             if (!runs.groupPolicy().isFailureFree()) {
                 isFailureFree = false;
-                runs.pings().openStarts().forEach(start -> addStartedRun(runs, start));
+                timeDependentResults.addAll(startedRuns.addStarts(runs));
                 runs.groupPolicy()
                         .lastSuccessSeconds()
                         .ifPresent(
                                 successSeconds -> timeDependentResults.add(evaluateLastSuccess(runs, successSeconds)));
             }
-            if (!runs.group().runs().processes().runs().isEmpty()) {
-                runDeadlineNanos = Math.max(runDeadlineNanos, runs.lastProcessExitNanos());
-            }
+            startedRuns.addProcesses(runs);
             recordRunTimes(runs.group(), --remaining < RunTimeline.LENGTH - 1);
-        }
-    }
-
-    private void addStartedRun(GroupRuns group, PingHistory.Start start) {
-        Duration limit = job.runCounters()
-                .maxRunDuration(
-                        group.key(), group.pings(), policy().pingSettings(), job.rules(), SelectorMatcher.DIRECT);
-        long deadline = start.timeNanos() + limit.toNanos();
-        if (nowNanos > deadline) {
-            timeDependentResults.add(group.createResult(
-                    RunResult.Source.PING,
-                    0,
-                    start.timeNanos(),
-                    start.host(),
-                    FailureCause.forUnfinishedRun(
-                            group.key(), start, limit, group.pings().log())));
-        } else if (group.presence() != GroupRuns.Presence.DELETED
-                && group.pings()
-                        .findRunInProgress()
-                        .filter(first -> first.timeNanos() <= start.timeNanos())
-                        .isPresent()) {
-            runningSinceNanos = Math.min(runningSinceNanos, start.timeNanos());
-            runDeadlineNanos = Math.max(runDeadlineNanos, deadline);
         }
     }
 
@@ -106,7 +92,7 @@ final class CheckRuns {
     private RunResult evaluateLastSuccess(GroupRuns runs, long successSeconds) {
         Group group = runs.group();
         Optional<Long> unsuccessfulFrom = schedule()
-                .map(schedule -> schedule.nextDueTime(successSeconds).withGrace(policy().grace()))
+                .map(schedule -> Deadline.of(schedule.nextDueTime(successSeconds), policy().grace(), List.of()))
                 .filter(due -> successSeconds != 0 && due.isOverdue(now))
                 .map(due -> TimeUnit.SECONDS.toNanos((successSeconds + due.expected()) / 2))
                 .filter(from -> group.pushTimeNanos() >= from);
@@ -184,22 +170,15 @@ final class CheckRuns {
         }
         return kept.size() == check.groups().size()
                 ? this
-                : new CheckRuns(new Check(check.key(), policy(), check.pingSettings(), kept), job, now);
+                : new CheckRuns(new Check(check.key(), policy(), check.pingSettings(), kept), job, now, defaultLimit);
     }
 
     long lastRunNanos() {
         return lastRunNanos;
     }
 
-    /** Returns the deadline for the check's runs in progress, or 0 if there are none. */
-    long runDeadlineNanos() {
-        return runDeadlineNanos;
-    }
-
-    Optional<Instant> runningSince() {
-        return runningSinceNanos == Long.MAX_VALUE
-                ? Optional.empty()
-                : Optional.of(Instant.ofEpochSecond(0, runningSinceNanos));
+    StartedRuns startedRuns() {
+        return startedRuns;
     }
 
     long longestGapSeconds() {
@@ -235,15 +214,8 @@ final class CheckRuns {
                 .mapToLong(RunResult::timeNanos);
     }
 
-    /**
-     * Returns when the check becomes overdue according to the gaps between its runs, in Unix seconds; see
-     * {@link OverduePrefilter#overdueAtSeconds}.
-     */
-    long overdueAtSeconds() {
-        return lastRunNanos == 0
-                ? Long.MAX_VALUE
-                : OverduePrefilter.overdueAtSeconds(
-                        firstRunNanos, lastRunNanos, longestGapSeconds, policy().eachGroup());
+    OptionalLong deadlineAfterLongestGap() {
+        return Deadline.afterLongestGap(firstRunNanos, lastRunNanos, longestGapSeconds, policy().eachGroup());
     }
 
     private Optional<Schedule> schedule() {

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.schedule.CronSchedule;
+import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.gateway.schedule.IntervalSchedule;
 import dev.quorumgate.gateway.schedule.LearnedSchedule;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -69,7 +71,10 @@ record ExpectedRun(
             return runs;
         }
         boolean hasPerCheckRuns = !runs.isEmpty();
-        if (checks.size() > 1 && (hasPerCheckRuns || !shared.get().due.isOverdue(now))) {
+        boolean isRunning = checks.stream()
+                .anyMatch(check -> check.startedRuns().runningSince().isPresent());
+        if (checks.size() > 1
+                && (hasPerCheckRuns || isRunning || !shared.get().due.isOverdue(now))) {
             runs.addAll(findMissedIgnoringRule(checks, job, now));
             CheckRuns.groupByScheduleScope(checks)
                     .forEach((scope, peers) -> runs.addAll(findOverdueOneOffs(scope, peers, now)));
@@ -155,32 +160,31 @@ record ExpectedRun(
     static Optional<ExpectedRun> fromDeclaredSchedule(List<CheckRuns> checks, boolean isPerCheck) {
         CheckRuns latestCheck = mostRecentlyRun(checks);
         JobPolicy policy = latestCheck.policy();
-        boolean exists = false;
-        boolean hasPlaceholder = false;
-        long declaredAtNanos = Long.MAX_VALUE;
-        for (CheckRuns check : checks) {
-            exists |= check.check().exists();
-            hasPlaceholder |= check.check().latestGroup().presence() == GroupRuns.Presence.AWAITED;
-            declaredAtNanos = Math.min(
-                    declaredAtNanos,
-                    check.check()
-                            .pingSettings()
-                            .map(Job.DeclaredSettings::sinceNanos)
-                            .orElse(0L));
-        }
         Schedule schedule = policy.schedule().orElse(null);
-        long lastRunSeconds = toSeconds(latestCheck.lastRunNanos());
-        boolean isFromPing = policy.scheduleOrigin() == Job.Origin.PING;
-        long sinceSeconds = 0;
-        if (isFromPing) {
-            sinceSeconds = toSeconds(declaredAtNanos);
-        } else if (schedule instanceof CronSchedule || (hasPlaceholder && lastRunSeconds == 0)) {
-            sinceSeconds = policy.scheduleKey().appliedAtSeconds();
+        long lastRun = toSeconds(latestCheck.lastRunNanos());
+        boolean isAwaited = checks.stream().anyMatch(check -> check.check().hasGroupWith(GroupRuns.Presence.AWAITED));
+        long appliedAt = policy.scheduleKey().appliedAtSeconds();
+        long sinceSeconds = schedule instanceof CronSchedule || (isAwaited && lastRun == 0) ? appliedAt : 0;
+        long from = isAwaited || lastRun == 0 ? Math.max(lastRun, sinceSeconds) : lastRun;
+        if (policy.scheduleOrigin() == Job.Origin.PING) {
+            sinceSeconds = toSeconds(checks.stream()
+                    .map(check -> check.check().pingSettings())
+                    .mapToLong(settings ->
+                            settings.map(Job.DeclaredSettings::sinceNanos).orElse(0L))
+                    .min()
+                    .orElseThrow());
+            from = Math.max(lastRun, sinceSeconds);
+        } else if (lastRun == 0) {
+            // The rule may be much older than these checks, so their first start stands in for the last run.
+            from = checks.stream()
+                    .flatMap(check -> check.startedRuns().firstStart().stream())
+                    .mapToLong(start -> Math.max(start.getEpochSecond(), appliedAt))
+                    .min()
+                    .orElse(from);
         }
-        long from = isFromPing || hasPlaceholder || lastRunSeconds == 0
-                ? Math.max(lastRunSeconds, sinceSeconds)
-                : lastRunSeconds;
-        if (schedule == null || !exists || from == 0) {
+        if (schedule == null
+                || from == 0
+                || checks.stream().map(CheckRuns::check).noneMatch(Check::exists)) {
             return Optional.empty();
         }
         DueTime due = schedule.nextDueTime(from);
@@ -191,7 +195,7 @@ record ExpectedRun(
             due = 2 * (due.expected() - from) < following.expected() - due.expected() ? following : due;
         }
         return Optional.of(new ExpectedRun(
-                checks, latestCheck, isPerCheck, policy::schedule, extendDeadline(due, checks), sinceSeconds));
+                checks, latestCheck, isPerCheck, policy::schedule, deadlineOf(due, checks), sinceSeconds));
     }
 
     /**
@@ -219,7 +223,7 @@ record ExpectedRun(
                             mostRecentlyRun(jobWideChecks),
                             false,
                             job.learnedSchedule(),
-                            extendDeadline(due, jobWideChecks),
+                            deadlineOf(due, jobWideChecks),
                             0)));
         }
         return expectedRuns;
@@ -241,7 +245,9 @@ record ExpectedRun(
      * its longest past gap between runs has elapsed.
      */
     private static Optional<ExpectedRun> findMissedInActiveJob(CheckRuns check, JobSnapshot job, Instant now) {
-        if (check.overdueAtSeconds() > now.getEpochSecond()
+        OptionalLong notBefore = check.deadlineAfterLongestGap();
+        if (notBefore.isEmpty()
+                || notBefore.getAsLong() > now.getEpochSecond()
                 || check.isOneOff()
                 || (!check.check().hasGroupWith(GroupRuns.Presence.STORED)
                         && toSeconds(check.lastRunNanos() + JobReader.EXPIRED_RETENTION_NANOS)
@@ -256,23 +262,20 @@ record ExpectedRun(
                         jobSchedule.interval().multipliedBy(4).compareTo(longestGap) < 0
                                 ? new IntervalSchedule(longestGap)
                                 : jobSchedule,
-                        check.overdueAtSeconds()))
+                        notBefore.getAsLong()))
                 .filter(expected -> expected.due.isOverdue(now));
     }
 
     private static ExpectedRun forSingleCheck(CheckRuns check, Schedule schedule, long notBefore) {
-        DueTime due = extendDeadline(schedule.nextDueTime(toSeconds(check.lastRunNanos())), List.of(check))
+        DueTime due = deadlineOf(schedule.nextDueTime(toSeconds(check.lastRunNanos())), List.of(check))
                 .extendDeadlineTo(notBefore);
         return new ExpectedRun(List.of(check), check, true, () -> Optional.of(schedule), due, 0);
     }
 
-    /** Extends a deadline by the grace period, and by the time left for runs in progress. */
-    private static DueTime extendDeadline(DueTime due, List<CheckRuns> checks) {
-        DueTime extended = due.withGrace(mostRecentlyRun(checks).policy().grace());
-        for (CheckRuns check : checks) {
-            extended = extended.extendDeadlineTo(toSeconds(check.runDeadlineNanos()));
-        }
-        return extended;
+    private static DueTime deadlineOf(DueTime scheduled, List<CheckRuns> checks) {
+        List<Deadline.ActiveRun> activeRuns = new ArrayList<>();
+        checks.forEach(check -> activeRuns.addAll(check.startedRuns().activeRuns()));
+        return Deadline.of(scheduled, mostRecentlyRun(checks).policy().grace(), activeRuns);
     }
 
     private static CheckRuns mostRecentlyRun(List<CheckRuns> checks) {

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
+import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.JobSettings;
@@ -69,7 +70,8 @@ record GroupPolicy(
                 healthyUntilSeconds = Objects.equals(previous, DEFAULT)
                         ? Math.min(
                                 healthyUntilSeconds,
-                                OverduePrefilter.overdueAtSeconds(leaf.value(i).runIntervals()))
+                                Deadline.afterLongestGap(leaf.value(i).runIntervals())
+                                        .orElse(healthyUntilSeconds))
                         : 0;
             }
             cached = new LeafPolicies(factory.rulesVersion(), policies, healthyUntilSeconds);

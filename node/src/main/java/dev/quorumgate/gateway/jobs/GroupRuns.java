@@ -123,18 +123,6 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
     }
 
     /**
-     * Returns when the group's last OTLP process is considered to have exited, or 0 if no process has a known start
-     * time.
-     */
-    long lastProcessExitNanos() {
-        long until = 0;
-        for (Run run : group.runs().processes().runs()) {
-            until = run.startNanos() == 0 ? until : Math.max(until, ProcessHistory.inactiveAtNanos(run));
-        }
-        return until;
-    }
-
-    /**
      * Returns the time before which runs have been evicted from the group's history, or 0 if the history is complete.
      */
     long evictedBeforeNanos() {

@@ -71,7 +71,9 @@ record JobDescriber(
                 summarizeOverdueChecks(),
                 failure,
                 failure.filter(cause -> !cause.output().isEmpty()).or(this::findLastFailureOutput),
-                checks.stream().flatMap(check -> check.runningSince().stream()).min(Comparator.naturalOrder()),
+                checks.stream()
+                        .flatMap(check -> check.startedRuns().runningSince().stream())
+                        .min(Comparator.naturalOrder()),
                 runs,
                 described.isEmpty() ? List.of() : collectRecentResults(withTrashedGroups(evaluation.checks())),
                 collectLatestWarnings(),
@@ -120,7 +122,7 @@ record JobDescriber(
                 evaluation.failureOf(check).map(ActiveFailures.Failure::cause),
                 evaluation.detectFlapping(check),
                 explanations.hasMissedSharedSchedule(check),
-                check.runningSince(),
+                check.startedRuns().runningSince(),
                 runs,
                 collectRecentResults(List.of(check)),
                 visiblePingSettings(check),

@@ -95,7 +95,7 @@ final class JobEvaluation {
                 || !failures.isEmpty()
                 || !expectedRuns.isEmpty()
                 || checks.stream()
-                        .anyMatch(check -> check.runningSince().isPresent()
+                        .anyMatch(check -> check.startedRuns().runningSince().isPresent()
                                 || check.check().hasGroupWith(GroupRuns.Presence.AWAITED));
     }
 
@@ -135,10 +135,6 @@ final class JobEvaluation {
 
     Optional<FailureCause> latestFailure() {
         return failures.values().stream().map(ActiveFailures.Failure::cause).reduce(FailureCause::mostRecent);
-    }
-
-    long lastRunNanos() {
-        return lastRunNanos(/* canSeeAllGroups= */ true);
     }
 
     /**

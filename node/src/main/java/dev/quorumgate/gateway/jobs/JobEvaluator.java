@@ -4,11 +4,15 @@ import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
@@ -31,6 +35,7 @@ public final class JobEvaluator {
     private final StateView view;
     private final JobReader reader;
     private final Instant now;
+    private final Map<GroupingKey, Duration> defaultLimits = new HashMap<>();
 
     /**
      * The cached evaluation of the job with the most groups. A list evaluates a job once to sort it and again to show
@@ -67,7 +72,7 @@ public final class JobEvaluator {
         synchronized (DESCRIBE_LOCK) {
             return name.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(new JobEvaluation(reader.read(name, checksMax, /* withAllTombstones= */ false), now))
+                    : Optional.of(new JobEvaluation(reader.read(name, checksMax, Set.of()), now))
                             .filter(JobEvaluation::jobExists)
                             .map(evaluation -> newDescriber(evaluation).describeJob(checkFilter));
         }
@@ -81,7 +86,19 @@ public final class JobEvaluator {
     /** Returns why a group's last run failed, or empty if it did not fail. */
     public Optional<FailureCause> findFailure(Group group) {
         JobSnapshot snapshot = reader.readSingleGroup(group);
-        return ActiveFailures.findLastFailure(new CheckRuns(snapshot.checks().get(0), snapshot, now));
+        return ActiveFailures.findLastFailure(
+                new CheckRuns(snapshot.checks().get(0), snapshot, now, () -> defaultLimitOf(group.key())));
+    }
+
+    private Duration defaultLimitOf(GroupingKey key) {
+        if (!defaultLimits.containsKey(key)) {
+            JobSnapshot job = reader.read(key.job(), RelevantGroupSelector.LATEST_MAX, Set.of());
+            for (Check check : job.checks()) {
+                Duration limit = StartedRuns.learnLimit(check, job);
+                check.groups().forEach(group -> defaultLimits.put(group.key(), limit));
+            }
+        }
+        return defaultLimits.getOrDefault(key, JobRunCounters.FIRST_RUN_LIMIT);
     }
 
     /** Returns when a group should have run, if its check is evaluated separately and is overdue. */
@@ -117,8 +134,7 @@ public final class JobEvaluator {
         if (largestEvaluation != null && largestEvaluation.snapshot().name().equals(job)) {
             return largestEvaluation;
         }
-        JobEvaluation evaluation = new JobEvaluation(
-                reader.read(job, RelevantGroupSelector.LATEST_MAX, /* withAllTombstones= */ false), now);
+        JobEvaluation evaluation = new JobEvaluation(reader.read(job, RelevantGroupSelector.LATEST_MAX, Set.of()), now);
         if (largestEvaluation == null
                 || evaluation.snapshot().counts().storedGroups()
                         > largestEvaluation.snapshot().counts().storedGroups()) {

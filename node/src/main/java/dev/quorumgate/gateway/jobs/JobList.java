@@ -116,35 +116,23 @@ public final class JobList {
 
     private static void forEachJob(
             JobEvaluator evaluator, Predicate<String> nameFilter, BiConsumer<Job.State, SortKey> action) {
-        evaluator
-                .reader()
-                .scanJobs(
-                        /* onlyProblems= */ false, (job, fastPathState, lastRunNanos) -> {
-                            if (!nameFilter.test(job)) {
-                                return;
-                            }
-                            if (fastPathState != null) {
-                                action.accept(
-                                        fastPathState,
-                                        new SortKey(job, fastPathState.rank(), lastRunNanos, lastRunNanos));
-                                return;
-                            }
-                            JobEvaluation evaluation = evaluator.evaluate(job);
-                            if (evaluation.jobExists()) {
-                                Job.State state = evaluation.state();
-                                long lastRun = evaluation.lastRunNanos(
-                                        evaluator.reader().canSeeAllGroupsOf(job));
-                                action.accept(
-                                        state,
-                                        new SortKey(
-                                                job,
-                                                state.rank(),
-                                                evaluation
-                                                        .latestFailure()
-                                                        .map(FailureCause::timeNanos)
-                                                        .orElse(lastRun),
-                                                lastRun));
-                            }
-                        });
+        JobReader.Visitor visitor = (job, fastPathState, lastRunNanos) -> {
+            if (!nameFilter.test(job)) {
+                return;
+            }
+            if (fastPathState != null) {
+                action.accept(fastPathState, new SortKey(job, fastPathState.rank(), lastRunNanos, lastRunNanos));
+                return;
+            }
+            JobEvaluation evaluation = evaluator.evaluate(job);
+            if (evaluation.jobExists()) {
+                Job.State state = evaluation.state();
+                long lastRun = evaluation.lastRunNanos(evaluator.reader().canSeeAllGroupsOf(job));
+                long since =
+                        evaluation.latestFailure().map(FailureCause::timeNanos).orElse(lastRun);
+                action.accept(state, new SortKey(job, state.rank(), since, lastRun));
+            }
+        };
+        evaluator.reader().scanJobs(/* onlyProblems= */ false, visitor);
     }
 }

@@ -2,7 +2,6 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.TopK;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
-import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.view.StateView;
@@ -48,24 +47,19 @@ public record JobProblems(
         TopK<FailureCause> failing = new TopK<>(
                 Comparator.comparingLong(FailureCause::timeNanos).reversed().thenComparing(FailureCause::key),
                 JOBS_MAX);
-        evaluator
-                .reader()
-                .scanJobs(
-                        /* onlyProblems= */ true, (job, fastPathState, lastRunNanos) -> {
-                            JobEvaluation evaluation = fastPathState == null || fastPathState == Job.State.OVERDUE
-                                    ? evaluator.evaluate(job)
-                                    : null;
-                            if (evaluation != null && evaluation.jobExists()) {
-                                evaluation.latestFailure().ifPresent(failing::offer);
-                                JobAlert.of(evaluation).forEach(alerts::offer);
-                                evaluation
-                                        .nextExpectedRun()
-                                        .map(ExpectedRun::due)
-                                        .filter(due -> due.isOverdue(now))
-                                        .ifPresent(due ->
-                                                overdue.offer(Map.entry(job, Duration.between(due.overdueAt(), now))));
-                            }
-                        });
+        JobReader.Visitor visitor = (job, fastPathState, lastRunNanos) -> {
+            JobEvaluation evaluation = fastPathState == null ? evaluator.evaluate(job) : null;
+            if (evaluation != null && evaluation.jobExists()) {
+                evaluation.latestFailure().ifPresent(failing::offer);
+                JobAlert.of(evaluation).forEach(alerts::offer);
+                evaluation
+                        .nextExpectedRun()
+                        .map(ExpectedRun::due)
+                        .filter(due -> due.isOverdue(now))
+                        .ifPresent(due -> overdue.offer(Map.entry(job, Duration.between(due.overdueAt(), now))));
+            }
+        };
+        evaluator.reader().scanJobs(/* onlyProblems= */ true, visitor);
         return new JobProblems(
                 overdue.toSortedList(),
                 failing.toSortedList(),

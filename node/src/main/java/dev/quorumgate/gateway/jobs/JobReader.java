@@ -1,12 +1,12 @@
 package dev.quorumgate.gateway.jobs;
 
+import com.google.common.base.Suppliers;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreeCursor;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.gateway.schedule.LearnedSchedule;
-import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
@@ -188,10 +188,11 @@ final class JobReader {
         return jobs;
     }
 
-    JobSnapshot read(String job, int checksMax, boolean withAllTombstones) {
+    /** Reads a job with a sample of its groups, which includes all groups whose presence is {@code unsampled}. */
+    JobSnapshot read(String job, int checksMax, Set<GroupRuns.Presence> unsampled) {
         List<GroupRuns> groups = new ArrayList<>();
         RelevantGroupSelector.Counts counts =
-                selectRelevantGroups(job, checksMax, withAllTombstones).collectInto(groups);
+                selectRelevantGroups(job, checksMax, unsampled).collectInto(groups);
         CheckKeyResolver runLabels = new CheckKeyResolver(groups);
         Optional<Job.DeclaredSettings> jobSettings = findJobWideSettings(job);
         List<Check> checks = new ArrayList<>();
@@ -224,20 +225,19 @@ final class JobReader {
 
     private JobSnapshot buildSnapshot(String job, List<Check> checks, RelevantGroupSelector.Counts counts) {
         Optional<PushHistory> history = pushHistoryOf(job);
-        Map<String, Optional<Schedule>> learned = new HashMap<>();
         return new JobSnapshot(
                 job,
                 checks,
                 counts,
                 history,
-                () -> learned.computeIfAbsent(job, any -> history.flatMap(LearnedSchedule::of)),
+                Suppliers.memoize(() -> history.flatMap(LearnedSchedule::of)),
                 counts.storedGroups() > 0 ? learnedDueTimeOf(job) : Optional.empty(),
                 runCountersOf(job),
                 policies.rules());
     }
 
-    private RelevantGroupSelector selectRelevantGroups(String job, int checksMax, boolean withAllTombstones) {
-        RelevantGroupSelector selector = new RelevantGroupSelector(prefilter, checksMax, action -> {
+    private RelevantGroupSelector selectRelevantGroups(String job, int checksMax, Set<GroupRuns.Presence> unsampled) {
+        RelevantGroupSelector selector = new RelevantGroupSelector(prefilter, checksMax, unsampled, action -> {
             forEachGroup(view.byKey(), job, action);
             forEachGroup(view.history().tombstones().byKey(), job, action);
             findRefusedGroups(job).forEach(each -> action.accept(each.group(), each.groupPolicy()));
@@ -255,9 +255,7 @@ final class JobReader {
                     && (groupPolicy.jobPolicy().schedule().isPresent()
                             || pushHistoryOf(job).isPresent()
                             || nowNanos - tombstone.lastActivityNanos() < EXPIRED_RETENTION_NANOS);
-            if (isRelevant && withAllTombstones) {
-                selector.alwaysInclude(tombstone);
-            } else if (isRelevant) {
+            if (isRelevant) {
                 selector.offer(group, tombstone.presence(), groupPolicy);
             }
         });
@@ -360,7 +358,7 @@ final class JobReader {
     /** Returns every grouping key with stored data about a job, or about the check with the given key. */
     List<GroupingKey> findGroupingKeys(String job, Optional<GroupingKey> checkKey) {
         List<GroupRuns> sample = new ArrayList<>();
-        selectRelevantGroups(job, RelevantGroupSelector.LATEST_MAX, false).collectInto(sample);
+        selectRelevantGroups(job, RelevantGroupSelector.LATEST_MAX, Set.of()).collectInto(sample);
         CheckKeyResolver runLabels = new CheckKeyResolver(sample);
         Set<GroupingKey> keys = new TreeSet<>();
         BiConsumer<Group, GroupPolicy> collector = (group, groupPolicy) -> {

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.view.Group;
@@ -9,12 +10,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines a job's state without a full {@link JobEvaluation}, if its groups have no failures and equal policies.
+ * Recognizes an ok or new job without a full {@link JobEvaluation}, if its groups have no failures and equal policies.
  * This applies to most jobs, and is five times faster.
  */
 final class JobStateFastPath {
@@ -23,7 +23,6 @@ final class JobStateFastPath {
     private GroupPolicy groupPolicy;
     private boolean isEligible;
     private boolean mayHaveOverdueGroup;
-    private boolean mayBeRunning;
 
     /**
      * Whether all groups are one-offs of the same team and environment, so that the latest group satisfies the schedule
@@ -34,7 +33,6 @@ final class JobStateFastPath {
     private List<Label> scope = List.of();
     private int groupCount;
     private long lastRunNanos;
-    private long settingsChangedNanos;
 
     JobStateFastPath(String job, GroupPolicy firstPolicy, OverduePrefilter prefilter) {
         this.job = job;
@@ -60,12 +58,6 @@ final class JobStateFastPath {
             groupPolicy = nextPolicy;
             groupCount++;
             lastRunNanos = Math.max(lastRunNanos, group.lastRunNanos());
-            settingsChangedNanos = group.runs().pingSettings().isEmpty()
-                    ? settingsChangedNanos
-                    : Math.max(
-                            settingsChangedNanos,
-                            group.runs().pingSettings().get().sinceNanos());
-            mayBeRunning |= group.hasExports() || group.isExpired();
             areOneOffs = areOneOffs && isOneOffInSameScope(group);
             mayHaveOverdueGroup = mayHaveOverdueGroup
                     || (nextPolicy.checkKeyHash() == 0
@@ -76,7 +68,8 @@ final class JobStateFastPath {
     private boolean isOneOffInSameScope(Group group) {
         List<Label> previous = scope;
         scope = KeyPatterns.teamAndEnvironmentLabels(group.key());
-        return !mayBeRunning
+        return !group.hasExports()
+                && !group.isExpired()
                 && (groupCount == 1 || scope.equals(previous))
                 && !GroupRuns.mayHaveMultipleRuns(
                         group, groupPolicy.jobPolicy().interval().toNanos() / 2);
@@ -98,15 +91,9 @@ final class JobStateFastPath {
         if (policy.usesLearnedInterval() && learned.isEmpty()) {
             return Job.State.NEW;
         }
-        if (learned.isPresent()
-                ? learned.get().withGrace(policy.grace()).isOverdue(now)
-                : prefilter.mayBeOverdue(lastRunNanos, policy)) {
-            boolean isScheduleNew = Math.max(
-                            settingsChangedNanos,
-                            TimeUnit.SECONDS.toNanos(policy.scheduleKey().appliedAtSeconds()))
-                    > lastRunNanos;
-            return mayBeRunning || isScheduleNew ? null : Job.State.OVERDUE;
-        }
-        return mayHaveOverdueGroup && groupCount > 1 && !areOneOffs ? null : Job.State.OK;
+        boolean mayBeOverdue = learned.isPresent()
+                ? Deadline.of(learned.get(), policy.grace(), List.of()).isOverdue(now)
+                : prefilter.mayBeOverdue(lastRunNanos, policy);
+        return mayBeOverdue || (mayHaveOverdueGroup && groupCount > 1 && !areOneOffs) ? null : Job.State.OK;
     }
 }

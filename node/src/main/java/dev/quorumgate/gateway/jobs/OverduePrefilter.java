@@ -1,20 +1,19 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.gateway.schedule.DueTime;
-import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.view.Group;
 import java.time.Instant;
 import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Cheaply tests whether an individual group may be overdue, so that the other groups need no full evaluation. May
- * return false positives. Not thread-safe.
+ * Cheaply tests whether an individual group may be overdue, so that the other groups need no full evaluation. Ignores
+ * everything that can only postpone a {@link Deadline}, so it may return false positives. Not thread-safe.
  */
 final class OverduePrefilter {
-    /** The number of gaps between runs, and so five runs, after which a check counts as running regularly. */
-    private static final int GAPS_MIN = 4;
-
     private final Instant now;
 
     /**
@@ -33,38 +32,19 @@ final class OverduePrefilter {
     }
 
     /**
-     * Returns when a group becomes overdue given its longest gap between runs, in Unix seconds. Returns
-     * {@code Long.MAX_VALUE} if it has too few runs, unless {@code eachGroup} is set.
-     */
-    static long overdueAtSeconds(long firstNanos, long lastNanos, long longestGapSeconds, boolean eachGroup) {
-        // Allow half a gap less, because the longest gap exceeds the typical gap.
-        boolean isRegular = longestGapSeconds > 0
-                && 2 * TimeUnit.NANOSECONDS.toSeconds(lastNanos - firstNanos) >= (2 * GAPS_MIN - 1) * longestGapSeconds;
-        return isRegular || eachGroup
-                ? TimeUnit.NANOSECONDS.toSeconds(lastNanos)
-                        + longestGapSeconds
-                        + DueTime.toleranceFor(longestGapSeconds)
-                : Long.MAX_VALUE;
-    }
-
-    static long overdueAtSeconds(RunIntervals intervals) {
-        return overdueAtSeconds(intervals.firstNanos(), intervals.lastNanos(), intervals.longestGapSeconds(), false);
-    }
-
-    /**
      * Returns whether a group may be overdue while other groups satisfy its rule's schedule. Under a shared schedule,
      * only the group's ping schedule or run intervals can cause that.
      */
     boolean mayBeOverdueIndividually(Group group, JobPolicy policy) {
         boolean hasSeparateDeadline = !policy.hasSharedSchedule()
                 || policy.pingSettings().schedule().isPresent()
-                || overdueAtSeconds(group.runIntervals()) <= now.getEpochSecond();
+                || hasExceededLongestGap(group);
         return hasSeparateDeadline && mayBeOverdue(group, policy);
     }
 
     boolean mayBeOverdue(Group group, JobPolicy policy) {
         if (policy.usesLearnedInterval()) {
-            return policy.eachGroup() || overdueAtSeconds(group.runIntervals()) <= now.getEpochSecond();
+            return policy.eachGroup() || hasExceededLongestGap(group);
         }
         return mayBeOverdue(group.lastRunNanos(), policy);
     }
@@ -76,16 +56,18 @@ final class OverduePrefilter {
         long lastRunSeconds = TimeUnit.NANOSECONDS.toSeconds(lastRunNanos);
         LastRunBounds bounds = boundsByPolicy.computeIfAbsent(policy, any -> new LastRunBounds());
         if (lastRunSeconds > bounds.overdueUpTo && lastRunSeconds < bounds.onTimeFrom) {
-            if (policy.schedule()
-                    .get()
-                    .nextDueTime(lastRunSeconds)
-                    .withGrace(policy.grace())
-                    .isOverdue(now)) {
+            DueTime scheduled = policy.schedule().get().nextDueTime(lastRunSeconds);
+            if (Deadline.of(scheduled, policy.grace(), List.of()).isOverdue(now)) {
                 bounds.overdueUpTo = lastRunSeconds;
             } else {
                 bounds.onTimeFrom = lastRunSeconds;
             }
         }
         return lastRunSeconds <= bounds.overdueUpTo;
+    }
+
+    private boolean hasExceededLongestGap(Group group) {
+        OptionalLong deadline = Deadline.afterLongestGap(group.runIntervals());
+        return deadline.isPresent() && deadline.getAsLong() <= now.getEpochSecond();
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.TopK;
+import dev.quorumgate.common.tree.UniqueHashFinder;
 import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -43,6 +44,7 @@ final class RelevantGroupSelector {
 
     private final OverduePrefilter prefilter;
     private final int checksMax;
+    private final Set<GroupRuns.Presence> unsampled;
     private final List<GroupRuns> kept = new ArrayList<>();
     private final Map<BucketKey, Bucket> buckets = new HashMap<>();
 
@@ -123,12 +125,16 @@ final class RelevantGroupSelector {
      * @param forEachGroup iterates over all the job's groups, in case a second pass is needed
      */
     RelevantGroupSelector(
-            OverduePrefilter prefilter, int checksMax, Consumer<BiConsumer<Group, GroupPolicy>> forEachGroup) {
+            OverduePrefilter prefilter,
+            int checksMax,
+            Set<GroupRuns.Presence> unsampled,
+            Consumer<BiConsumer<Group, GroupPolicy>> forEachGroup) {
         this.checkKeyHashes = new UniqueHashFinder(hashes -> forEachGroup.accept((group, groupPolicy) ->
                 hashes.accept(groupPolicy.checkKeyHash() == 0 ? group.key().hash64() : groupPolicy.checkKeyHash())));
         this.scopeHashes = new UniqueHashFinder(hashes -> forEachGroup.accept((group, groupPolicy) ->
                 hashes.accept(KeyPatterns.teamAndEnvironmentLabels(group.key()).hashCode())));
         this.checksMax = checksMax;
+        this.unsampled = unsampled;
         this.prefilter = prefilter;
     }
 
@@ -139,7 +145,9 @@ final class RelevantGroupSelector {
     void offer(Group group, GroupRuns.Presence presence, GroupPolicy groupPolicy) {
         storedGroups += presence == GroupRuns.Presence.STORED ? 1 : 0;
         // Keeping the first group avoids creating a bucket for a single-group job.
-        if (!groupPolicy.isFailureFree() || (kept.isEmpty() && groupPolicy.checkKeyHash() == 0)) {
+        if (!groupPolicy.isFailureFree()
+                || unsampled.contains(presence)
+                || (kept.isEmpty() && groupPolicy.checkKeyHash() == 0)) {
             alwaysInclude(new GroupRuns(group, presence, groupPolicy));
             return;
         }

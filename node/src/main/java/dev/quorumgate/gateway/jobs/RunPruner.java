@@ -64,7 +64,11 @@ public record RunPruner(
         for (String job : prunable.stream().map(GroupingKey::job).distinct().toList()) {
             forEachGroupToKeep(
                     new JobEvaluation(
-                            reader.read(job, RelevantGroupSelector.LATEST_MAX, /* withAllTombstones= */ true), now),
+                            reader.read(
+                                    job,
+                                    RelevantGroupSelector.LATEST_MAX,
+                                    Set.of(GroupRuns.Presence.EXPIRED, GroupRuns.Presence.DELETED)),
+                            now),
                     prunable::remove);
         }
         try {
@@ -129,7 +133,8 @@ public record RunPruner(
                         List.of(result.source(), result.isFailure(), result.affectsState()), result.key()));
         lastResults.values().forEach(action);
         // When pods die one after another, the oldest unfinished start reveals the failure.
-        check.runningSince()
+        check.startedRuns()
+                .runningSince()
                 .ifPresent(since -> groups.stream()
                         .filter(each -> !each.pings().openStarts().isEmpty()
                                 && !Instant.ofEpochSecond(0, each.lastActivityNanos())

@@ -93,7 +93,7 @@ record RunResult(
         return mayBeParallel ? BACKOFF_NANOS : 0;
     }
 
-    private boolean isUnfinished() {
+    boolean isUnfinished() {
         return failure != null && failure.cause() == FailureCause.Cause.UNFINISHED;
     }
 

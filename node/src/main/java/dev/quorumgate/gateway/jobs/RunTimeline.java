@@ -85,7 +85,8 @@ final class RunTimeline {
         this.history = history;
         this.expectation = expectation;
         this.now = now;
-        this.isRunning = checks.stream().anyMatch(check -> check.runningSince().isPresent());
+        this.isRunning = checks.stream()
+                .anyMatch(check -> check.startedRuns().runningSince().isPresent());
         this.burstGapSeconds = computeBurstGap();
         history.ifPresent(this::addBursts);
         checks.forEach(this::addResults);

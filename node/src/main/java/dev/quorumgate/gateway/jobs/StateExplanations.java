@@ -129,7 +129,8 @@ record StateExplanations(JobEvaluation evaluation) {
         long age = isOneOfSeveral
                 ? check.historySpan().toSeconds()
                 : history.lastPushSeconds() - history.firstPushSeconds();
-        long last = TimeUnit.NANOSECONDS.toSeconds(isOneOfSeveral ? check.lastRunNanos() : evaluation.lastRunNanos());
+        long last = TimeUnit.NANOSECONDS.toSeconds(
+                isOneOfSeveral ? check.lastRunNanos() : evaluation.lastRunNanos(/* canSeeAllGroups= */ true));
         if ((isOneOfSeveral && check.isOneOff())
                 || (learned.toHours() >= 6 && age < WEEK_OF_RUNS.toSeconds())
                 || check.longestGapSeconds() > suggested.nextDueTime(0).overdue() // an agent in a pool

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
  * @param runId the ID that pairs a start ping with its end ping, or empty if the client sent none
  * @param host the host name to display, or empty if the client sent none
  * @param message the run output to use if the ping has no body; may be empty
- * @param settingsError why the client's settings were ignored, or empty if they are valid
+ * @param settingsError which of the client's settings were ignored and why, or empty if all are valid
  */
 public record Ping(
         GroupingKey key,

@@ -6,6 +6,8 @@ import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.ScheduleSpec;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,37 +36,48 @@ public final class JobSettingsParser {
             Map.entry("run-labels", "run_labels"),
             Map.entry("fail-after", "fail_after"));
 
+    /**
+     * The valid settings of a ping.
+     *
+     * @param error describes the settings that were ignored; empty if there are none
+     */
+    public record Result(JobSettings settings, String error) {}
+
     private final Map<String, List<String>> parameters;
+    private final List<String> errors = new ArrayList<>();
 
     private JobSettingsParser(Map<String, List<String>> parameters) {
-        this.parameters = parameters;
+        this.parameters = new HashMap<>(parameters);
     }
 
-    /**
-     * Parses the job settings in a ping's query parameters.
-     *
-     * @throws IllegalArgumentException if a setting is invalid; the message describes the first error
-     */
-    public static JobSettings parse(Map<String, List<String>> parameters) {
+    /** Parses a ping's settings. An invalid setting does not affect the others, because cron discards the warning. */
+    public static Result parse(Map<String, List<String>> parameters) {
+        JobSettingsParser parser = new JobSettingsParser(parameters);
+        JobSettings settings = parser.parseSettings();
+        return new Result(settings, String.join("; ", parser.errors));
+    }
+
+    private JobSettings parseSettings() {
         for (Map.Entry<String, String> suggestion : NAME_SUGGESTIONS) {
             if (parameters.containsKey(suggestion.getKey())) {
-                throw new IllegalArgumentException(
-                        "write " + suggestion.getValue() + " instead of " + suggestion.getKey());
+                errors.add("write " + suggestion.getValue() + " instead of " + suggestion.getKey());
             }
         }
-        JobSettingsParser parser = new JobSettingsParser(parameters);
-        boolean clearsSchedule = parser.readParameter("schedule").equals(NONE)
-                || parser.readParameter("expected_every").equals(NONE);
+        boolean clearsEarlier = parameters
+                .keySet()
+                .removeAll(Stream.of("schedule", "expected_every")
+                        .filter(name -> readParameter(name).equals(NONE))
+                        .toList());
         return new JobSettings(
-                clearsSchedule,
-                clearsSchedule ? Optional.empty() : parser.parseSchedule(),
-                parser.parseDuration("grace", NONE),
-                parser.parseDuration("max_duration", NONE),
-                parser.parseParameter(
+                clearsEarlier,
+                parseSchedule(clearsEarlier),
+                parseDuration("grace", NONE),
+                parseDuration("max_duration", NONE),
+                parseParameter(
                         "fail_after",
                         text -> text.equals(NONE) ? Optional.of(0) : RuleValueParser.parseFailureCount(text),
                         RuleValueParser.EXPECTED_FAILURE_COUNT),
-                parser.parseParameter(
+                parseParameter(
                         "run_labels",
                         JobSettingsParser::parseRunLabels,
                         "up to " + RUN_LABELS_MAX
@@ -86,26 +99,37 @@ public final class JobSettingsParser {
                 : Optional.empty();
     }
 
-    private Optional<ScheduleSpec> parseSchedule() {
-        Optional<String> zone = parseParameter("timezone", RuleValueParser::findZoneId, RuleValueParser.EXPECTED_ZONE);
-        Optional<ScheduleSpec> intervalSpec =
+    private Optional<ScheduleSpec> parseSchedule(boolean clearsEarlier) {
+        Optional<ScheduleSpec> interval =
                 parseDuration("expected_every", "never").map(ScheduleSpec::ofInterval);
         if (!parameters.containsKey("schedule")) {
-            if (zone.isPresent()) {
-                throw new IllegalArgumentException("timezone needs schedule in the same ping");
+            if (parameters.containsKey("timezone") && !clearsEarlier) {
+                errors.add("timezone needs schedule in the same ping");
             }
-            return intervalSpec;
+            return interval;
         }
-        if (intervalSpec.isPresent() || readParameter("schedule").length() > SCHEDULE_LENGTH_MAX) {
-            throw new IllegalArgumentException("a ping takes either a schedule of up to " + SCHEDULE_LENGTH_MAX
-                    + " characters, or expected_every");
+        Optional<ScheduleSpec> cron = parseCron();
+        if (cron.isPresent() && interval.isPresent()) {
+            errors.add("expected_every is ignored, because the ping has a schedule");
         }
-        try {
-            return Optional.of(
-                    ScheduleSpec.ofCron(Cron.parse(readParameter("schedule")).toString(), zone.orElse("UTC")));
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("schedule: " + e.getMessage(), e);
+        return cron.or(() -> interval);
+    }
+
+    private Optional<ScheduleSpec> parseCron() {
+        Optional<String> zone = parseParameter("timezone", RuleValueParser::findZoneId, RuleValueParser.EXPECTED_ZONE);
+        String text = readParameter("schedule");
+        if (text.length() > SCHEDULE_LENGTH_MAX) {
+            errors.add("schedule: expected up to " + SCHEDULE_LENGTH_MAX + " characters");
+        } else if (zone.isEmpty() && Stream.of("timezone", "tz", "time_zone").anyMatch(parameters::containsKey)) {
+            errors.add("schedule is ignored, because its time zone is unknown");
+        } else {
+            try {
+                return Optional.of(ScheduleSpec.ofCron(Cron.parse(text).toString(), zone.orElse("UTC")));
+            } catch (IllegalArgumentException e) {
+                errors.add("schedule: " + e.getMessage());
+            }
         }
+        return Optional.empty();
     }
 
     private Optional<Duration> parseDuration(String name, String zeroKeyword) {
@@ -118,11 +142,15 @@ public final class JobSettingsParser {
     }
 
     private <T> Optional<T> parseParameter(String name, Function<String, Optional<T>> parser, String expected) {
-        return !parameters.containsKey(name)
-                ? Optional.empty()
-                : Optional.of(parser.apply(readParameter(name))
-                        .orElseThrow(() -> new IllegalArgumentException(name + ": expected " + expected + "; got "
-                                + GoQuote.quote(Utf16.truncate(readParameter(name), 50)))));
+        if (!parameters.containsKey(name)) {
+            return Optional.empty();
+        }
+        Optional<T> value = parser.apply(readParameter(name));
+        if (value.isEmpty()) {
+            errors.add(name + ": expected " + expected + "; got "
+                    + GoQuote.quote(Utf16.truncate(readParameter(name), 50)));
+        }
+        return value;
     }
 
     private String readParameter(String name) {

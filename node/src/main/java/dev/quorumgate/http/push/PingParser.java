@@ -188,13 +188,8 @@ final class PingParser {
     }
 
     private ParsedPing buildPing(GroupingKey key) {
-        JobSettings settings = JobSettings.NONE;
-        String error = "";
-        try {
-            settings = JobSettingsParser.parse(parameters);
-        } catch (IllegalArgumentException e) {
-            error = ControlCharacters.escape(String.valueOf(e.getMessage()));
-        }
+        JobSettingsParser.Result parsed = JobSettingsParser.parse(parameters);
+        JobSettings settings = parsed.settings();
         String runId = firstParameterValue("rid");
         String host = Utf16.truncate(
                 ControlCharacters.escape(firstParameterValue("host").strip().replaceAll("\\s+", " ")), HOST_LENGTH_MAX);
@@ -214,7 +209,7 @@ final class PingParser {
                         host,
                         firstParameterValue("msg"),
                         settings,
-                        error),
+                        ControlCharacters.escape(parsed.error())),
                 ambiguousInput
                         .filter(unused -> result.equals(PingResult.SUCCESS))
                         .map(input -> "this ping counts as a success, because " + input

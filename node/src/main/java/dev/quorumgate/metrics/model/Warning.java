@@ -40,7 +40,7 @@ public record Warning(Kind kind, String subject) {
         TOO_MANY_LEVELS(
                 "too many processes have a level, so the sum lacks the oldest ones; split the job with resource_labels"),
         INVALID("correct the program"),
-        SETTINGS("the run counts, and the settings of the job stay as they were"),
+        SETTINGS("the run counts, and valid settings still apply"),
         SHARED_START(
                 "another process has the same start, as after a fork, so a value that this one has inherited counts again; create the MeterProvider after the fork, or flush before it and send deltas"),
         MOVING_START(

@@ -31,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /** Applies a ping by updating its group's run history and the {@link PingGauges} gauges that expose it. Single-use. */
 final class PingExecutor {
 
+    private static final String FORBIDDEN_RUN_LABELS = "run_labels would join groups to which this user may not push";
+
     private final EntryContext entry;
     private final Caller caller;
     private final GroupsDelta delta;
@@ -101,6 +103,10 @@ final class PingExecutor {
         RunHistory updated = runs;
         Optional<String> error = Optional.of(ping.error())
                 .filter(message -> !message.isEmpty() && entry.format().supportsRunCounters());
+        if (entry.format().keepsPermittedSettings() && !canPushToWholeCheck(settings)) {
+            settings = settings.withRunLabels(Optional.empty());
+            error = Optional.of(error.map(message -> message + "; ").orElse("") + FORBIDDEN_RUN_LABELS);
+        }
         if (!settings.equals(JobSettings.NONE) && entry.format().supportsRunCounters()) {
             updated = runs.without(Warning.Kind.SETTINGS);
             if (!entry.format().supportsGroupPingSettings()) {
@@ -112,7 +118,7 @@ final class PingExecutor {
                 updated = updated.with(Optional.of(
                         PingSettings.applyPing(runs.pingSettings(), settings, ping.source(), entry.timeNanos())));
             } else {
-                error = Optional.of("run_labels would join groups to which this user may not push");
+                error = Optional.of(FORBIDDEN_RUN_LABELS);
             }
         }
         List<Warning> warnings = error.map(message -> new Warning(Warning.Kind.SETTINGS, message)).stream()
@@ -124,8 +130,14 @@ final class PingExecutor {
         return refusal != null
                 ? refusal.toOutcome(0)
                 : new Outcome.Accepted(
-                        0,
-                        warnings.stream().findFirst().map(warning -> new Hint.MetricNotice(warning.formatMessage())));
+                        0, warnings.stream().findFirst().map(warning -> new Hint.MetricNotice(formatNotice(warning))));
+    }
+
+    /** Outcomes are stored for retries, so older entries keep their text. */
+    private String formatNotice(Warning warning) {
+        return entry.format().keepsPermittedSettings()
+                ? warning.formatMessage()
+                : warning.subject() + "; the run counts, and the settings of the job stay as they were";
     }
 
     /**

@@ -56,11 +56,14 @@ public final class LogFormat {
     /** Adds the {@code sum_recent} gauge mode. */
     public static final int RECENT_SUMS = 11;
 
+    /** Corrects run counters, and keeps a ping's other settings if its run labels are not permitted. */
+    public static final int CORRECTED_COUNTS = 12;
+
     /** The highest format that the oldest compatible version reads. */
     public static final int READ_BY_ALL = MATCHING_LIMIT;
 
     /** The highest format that this version reads and writes. The node stops at an entry with a higher format. */
-    public static final int NEWEST = RECENT_SUMS;
+    public static final int NEWEST = CORRECTED_COUNTS;
 
     private LogFormat() {}
 

@@ -341,6 +341,26 @@ public final class EntryFormat {
         return number >= LogFormat.RECENT_SUMS;
     }
 
+    /**
+     * Returns whether the run counters ignore a start ping that arrives after its end ping. Older entries count an
+     * unfinished run.
+     */
+    public boolean ignoresLateStarts() {
+        return number >= LogFormat.CORRECTED_COUNTS;
+    }
+
+    /** Returns whether the run counters learn their time limit from successful runs. Older entries use all runs. */
+    public boolean learnsLimitFromSuccesses() {
+        return number >= LogFormat.CORRECTED_COUNTS;
+    }
+
+    /**
+     * Returns whether a ping's other settings are stored if its run labels are not permitted. Older entries store none.
+     */
+    public boolean keepsPermittedSettings() {
+        return number >= LogFormat.CORRECTED_COUNTS;
+    }
+
     /** Returns the value of {@link StateView#storedFormat} after the entry is applied. */
     public int storedFormat() {
         return number >= LogFormat.FITTING_KEYS ? number : 0;

@@ -6,12 +6,15 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.HistoryDelta;
 import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.ProcessHistory;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.view.Group;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -71,12 +74,18 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
     }
 
     private JobRunCounters recordRunStart(JobRunCounters counters, GroupingKey key, RunHistory runs, long runId) {
-        Duration limit = counters.maxRunDuration(
-                key,
-                runs.pings(),
-                counters.settings().with(runs.settings()),
-                delta.rules().document(),
-                delta.matcher());
+        List<PingHistory.Start> starts = runs.pings().openStarts();
+        if (delta.format().ignoresLateStarts() && runs.pings().hasArrivedAfterEnd(starts.get(starts.size() - 1))) {
+            return counters;
+        }
+        Duration limit = JobRunCounters.findConfiguredLimit(
+                        key,
+                        counters.settings().with(runs.settings()),
+                        delta.rules().document(),
+                        delta.matcher())
+                .orElseGet(() -> counters.learnLimit(runs.pings().finishedRuns().stream()
+                        .flatMap(run -> typicalDuration(run).stream())
+                        .max(Comparator.naturalOrder())));
         return (delta.format().countsRunsOnce() ? counters.markPinged() : counters)
                 .withPendingRun(new JobRunCounters.PendingRun(
                         computeOpenRunId(key, timeNanos, runId),
@@ -84,11 +93,18 @@ public record RunCounter(GroupsDelta delta, HistoryDelta history, long timeNanos
                         JobRunCounters.Result.UNFINISHED));
     }
 
+    /** Returns a run's duration, unless it failed, in which case it may have hung until it was killed. */
+    private Optional<Duration> typicalDuration(Run run) {
+        return run.duration().filter(any -> !run.isFailure() || !delta.format().learnsLimitFromSuccesses());
+    }
+
     private JobRunCounters recordRunEnd(JobRunCounters counters, GroupingKey key, RunHistory runs) {
         Run run = runs.pings().lastFinishedRun().orElseThrow();
         long id = computeOpenRunId(key, run.startNanos(), run.id());
-        JobRunCounters next =
-                run.duration().map(counters::withRunDuration).orElse(counters).withoutPendingRun(id);
+        JobRunCounters next = typicalDuration(run)
+                .map(counters::withRunDuration)
+                .orElse(counters)
+                .withoutPendingRun(id);
         if (!delta.format().countsRunsOnce()) {
             return next.increment(toRunResult(run.isFailure()), timeNanos);
         }

@@ -9,7 +9,6 @@ import dev.quorumgate.state.select.SelectorMatcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -40,7 +39,7 @@ public record JobRunCounters(
 
     private static final int PENDING_MAX = 1000;
     private static final Duration RUN_LIMIT_MIN = Duration.ofHours(1);
-    private static final Duration FIRST_RUN_LIMIT = Duration.ofHours(12);
+    public static final Duration FIRST_RUN_LIMIT = Duration.ofHours(12);
 
     /** The outcome under which a run is counted. */
     public enum Result {
@@ -170,24 +169,21 @@ public record JobRunCounters(
         return new JobRunCounters(counts, pendingRuns, longestSeconds, failedAtNanos, true, jobWideSettings);
     }
 
-    /**
-     * Returns how long a run of the group may take. Without a configured limit, uses the group's past durations, or the
-     * job's if the group has none, as for a new container.
-     */
-    public Duration maxRunDuration(
-            GroupingKey key, PingHistory pings, JobSettings pingSettings, Rules rules, SelectorMatcher matcher) {
+    /** Returns how long a run of the group may take according to the rules and its pings, if they set a limit. */
+    public static Optional<Duration> findConfiguredLimit(
+            GroupingKey key, JobSettings pingSettings, Rules rules, SelectorMatcher matcher) {
         return rules.findSetting(key, Rule::maxDuration, matcher)
                 .or(pingSettings::maxDuration)
                 .or(() -> rules.findSetting(key, Rule::grace, matcher))
-                .or(pingSettings::grace)
-                .orElseGet(() -> pings.finishedRuns().stream()
-                        .flatMap(run -> run.duration().stream())
-                        .max(Comparator.naturalOrder())
-                        .or(() ->
-                                Optional.of(Duration.ofSeconds(longestSeconds)).filter(duration -> !duration.isZero()))
-                        .map(longest ->
-                                Collections.max(List.of(RUN_LIMIT_MIN, Duration.ofMinutes(2 * longest.toMinutes()))))
-                        .orElse(FIRST_RUN_LIMIT));
+                .or(pingSettings::grace);
+    }
+
+    /** Returns the default time limit, given the longest comparable run. Without one, uses the job's longest run. */
+    public Duration learnLimit(Optional<Duration> longestRun) {
+        return longestRun
+                .or(() -> Optional.of(Duration.ofSeconds(longestSeconds)).filter(duration -> !duration.isZero()))
+                .map(longest -> Collections.max(List.of(RUN_LIMIT_MIN, Duration.ofMinutes(2 * longest.toMinutes()))))
+                .orElse(FIRST_RUN_LIMIT);
     }
 
     long hash(String job) {

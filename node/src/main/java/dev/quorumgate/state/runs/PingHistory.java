@@ -4,11 +4,13 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.Hash64;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The runs that one group has reported with pings. Runs can overlap. The limits are part of the log format.
@@ -39,6 +41,9 @@ public record PingHistory(List<Run> finishedRuns, List<Start> openStarts, String
 
     private static final long SMALL_ID_RETRY_NANOS = Duration.ofSeconds(20).toNanos();
 
+    /** How long a start ping with a run ID can be delayed by timeouts and retries. */
+    private static final long LATE_START_NANOS = Duration.ofMinutes(1).toNanos();
+
     /** A start ping. {@code id} is the hash of its run ID, or 0 if it has none. */
     public record Start(long timeNanos, long id, String host) {}
 
@@ -56,7 +61,44 @@ public record PingHistory(List<Run> finishedRuns, List<Start> openStarts, String
      * has finished.
      */
     public Optional<Start> findRunInProgress() {
-        return openStarts.stream().filter(start -> countRunsAfter(start) == 0).findFirst();
+        return openStarts.stream().filter(this::isInProgress).findFirst();
+    }
+
+    /** Returns whether no run that started after an open start has finished. */
+    public boolean isInProgress(Start start) {
+        return countRunsAfter(start) == 0;
+    }
+
+    /** Returns the longest of the latest successful runs. A failed run may have hung until it was killed. */
+    public static Optional<Duration> findLongestRecentSuccess(Stream<PingHistory> histories) {
+        return histories
+                .flatMap(history -> history.finishedRuns.stream())
+                .filter(run -> !run.isFailure() && run.startNanos() != 0)
+                .sorted(Comparator.comparingLong(Run::timeNanos).reversed())
+                .limit(RunHistory.RUNS_MAX)
+                .flatMap(run -> run.duration().stream())
+                .max(Comparator.naturalOrder());
+    }
+
+    /** Returns whether the list of starts is full, and no run has finished since the oldest. */
+    public boolean hasOnlyUnfinishedStarts() {
+        return openStarts.size() == RunHistory.RUNS_MAX && isInProgress(openStarts.get(0));
+    }
+
+    /**
+     * Returns whether a start ping was overtaken by the end ping of its own run. The end then either has no start, or
+     * the only one with its run ID, of which this is a retry. A loop that reuses its ID has neither.
+     */
+    public boolean hasArrivedAfterEnd(Start start) {
+        List<Run> sameId = finishedRuns.stream()
+                .filter(run ->
+                        (Run.isClientRunId(run.id()) ? run.id() : 0) == start.id && run.timeNanos() <= start.timeNanos)
+                .toList();
+        long delayMax = start.id == 0 ? RETRY_NANOS : LATE_START_NANOS;
+        return sameId.stream()
+                .skip(Math.max(0, sameId.size() - 1))
+                .anyMatch(run -> start.timeNanos - run.startOrEndNanos() < delayMax
+                        && (run.startNanos() == 0 || (start.id != 0 && sameId.size() == 1)));
     }
 
     private long countRunsAfter(Start start) {
@@ -116,7 +158,7 @@ public record PingHistory(List<Run> finishedRuns, List<Start> openStarts, String
         List<Start> next = new ArrayList<>(openStarts);
         if (next.size() == RunHistory.RUNS_MAX) {
             // Keep the oldest start, which reveals a job that crashes repeatedly.
-            next.remove(countRunsAfter(next.get(0)) == 0 ? 1 : 0);
+            next.remove(isInProgress(next.get(0)) ? 1 : 0);
         }
         next.add(start);
         return new PingHistory(finishedRuns, next, "", output);

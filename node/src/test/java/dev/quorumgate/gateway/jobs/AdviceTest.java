@@ -107,7 +107,8 @@ class AdviceTest {
                     0,
                     "",
                     "",
-                    JobSettingsParser.parse(states ? Map.of("expected_every", List.of("1d")) : Map.of()),
+                    JobSettingsParser.parse(states ? Map.of("expected_every", List.of("1d")) : Map.of())
+                            .settings(),
                     "",
                     true,
                     StoreLimits.UNLIMITED,

@@ -16,14 +16,17 @@ import dev.quorumgate.state.rules.StoreLimits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +71,32 @@ class JobFastPathsTest {
             replica.advanceTime(Duration.ofHours(1));
         }
         assertThat(seenStates).containsExactlyInAnyOrder(Job.State.NEW, Job.State.OK, Job.State.OVERDUE);
+    }
+
+    @Test
+    @Tag("slow")
+    void disablingShortcutsChangesNoStateOrAlert() {
+        for (int seed = 0; seed < 150; seed++) {
+            ScheduledJob job = new ScheduledJob(seed);
+            job.simulate((evaluator, truth) -> assertAgreesWithAllGroups(evaluator, job.toString()));
+            List<IntFunction<String>> formats = RandomHistory.VALUE_FORMATS;
+            String description = "random history " + seed;
+            new RandomHistory(seed, formats.get(seed % 8), formats.get(seed / 8 % 8), seed % 3 == 0)
+                    .simulate(12, evaluator -> assertAgreesWithAllGroups(evaluator, description));
+        }
+    }
+
+    /** Compares the job list and the scrape with an evaluation that uses no fast path, prefilter or sampling. */
+    private static void assertAgreesWithAllGroups(JobEvaluator evaluator, String description) {
+        JobEvaluation full = new JobEvaluation(
+                evaluator.reader().read("etl", 1, EnumSet.allOf(GroupRuns.Presence.class)), evaluator.now());
+
+        assertThat(JobProblems.of(evaluator).alerts())
+                .as(description)
+                .containsExactlyInAnyOrderElementsOf(JobAlert.of(full));
+        assertThat(JobList.of(evaluator, any -> true).count(full.state()))
+                .as(description)
+                .isEqualTo(full.jobExists() ? 1 : 0);
     }
 
     @ParameterizedTest
@@ -132,7 +161,7 @@ class JobFastPathsTest {
                 .mapToObj(i -> TestPushes.put(TestPushes.key("a", label, "h" + i, otherLabel, "" + i)))
                 .toList());
         JobSnapshot snapshot = new JobReader(replica.view(), Permissions.ALL, now())
-                .read("a", RelevantGroupSelector.LATEST_MAX, /* withAllTombstones= */ false);
+                .read("a", RelevantGroupSelector.LATEST_MAX, Set.of());
 
         assertThat(snapshot.checks()).hasSizeLessThan(300);
         assertThat(job("a").checkCount()).isEqualTo(3000);
@@ -239,7 +268,7 @@ class JobFastPathsTest {
                 0,
                 "",
                 "",
-                JobSettingsParser.parse(settings),
+                JobSettingsParser.parse(settings).settings(),
                 "",
                 true,
                 StoreLimits.UNLIMITED,

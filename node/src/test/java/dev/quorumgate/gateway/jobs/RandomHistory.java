@@ -141,7 +141,7 @@ final class RandomHistory {
                     0,
                     "",
                     "",
-                    JobSettingsParser.parse(parameters),
+                    JobSettingsParser.parse(parameters).settings(),
                     "",
                     true,
                     StoreLimits.UNLIMITED,

@@ -19,7 +19,10 @@ import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.view.StateView;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -102,10 +105,80 @@ class JobSettingsTest {
         assertThat(server.get("/").text()).contains(advice);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "expected_every=none&schedule=0+3+*+*+*, ''",
+        "schedule=none&expected_every=1d, ''",
+        "expected_every=1d&timezone=Europe/Berlin, timezone needs schedule",
+        "expected_every=1d&grace=3600&fail_after=0, 'got \"3600\"; fail_after: expected'",
+        "expected_every=1d&run_labels=%5B%5D, run_labels: expected",
+        "expected_every=1d&schedule=H+2+*+*+*, Jenkins",
+        "expected_every=9d&schedule=daily, expected_every is ignored"
+    })
+    void validScheduleSurvivesOtherSettings(String query, String warning) throws IOException {
+        String response = ping("72H", "a/0?" + query);
+
+        assertThat(response).contains(warning);
+        assertThat(response.contains("warning: ")).isEqualTo(!warning.isEmpty());
+        assertThat(scene.jobStates()).containsExactly("a overdue");
+    }
+
+    @Test
+    void validScheduleSurvivesForbiddenRunLabels() throws IOException {
+        server.applyRules("access: [{user: '*', match: '{team=\"a\"}', may: push}, {user: '*', may: scrape}]");
+
+        assertThat(ping("72H", "a/team/a/0?run_labels=team&expected_every=1d")).contains("may not push");
+        assertThat(scene.jobStates()).containsExactly("a overdue");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'0?rid=a start?rid=a', false",
+        "'start?rid=a 0?rid=a start?rid=a', false",
+        "'0 start', false",
+        "'0?rid=a start?rid=b', true",
+        "'start 0 start', true",
+        "'start?rid=a 0?rid=a start?rid=a 0?rid=a start?rid=a', true"
+    })
+    void startThatArrivesAfterItsOwnEndIsNoNewRun(String pings, boolean isNewRun) throws IOException {
+        scene.backdate("13H");
+        for (String suffix : pings.split(" ", -1)) {
+            server.get("/ping/job/a/" + suffix);
+        }
+
+        assertThat(scene.jobStates().get(0)).startsWith(isNewRun ? "a failing, unfinished" : "a new");
+        assertThat(server.log
+                        .latestView()
+                        .history()
+                        .runCounters()
+                        .forJob("a")
+                        .count(JobRunCounters.Result.UNFINISHED, Long.MAX_VALUE))
+                .isEqualTo(isNewRun ? 1 : 0);
+    }
+
+    @Test
+    void groupUsesTheTimeLimitOfItsCheck() throws IOException {
+        ping("30H", "a/task/long/pod/p1/start?run_labels=pod");
+        ping("27H", "a/task/long/pod/p1/0");
+        for (int i = 0; i < 200; i++) {
+            ping("20H", "a/task/short/start");
+            server.get("/ping/job/a/task/short/0");
+        }
+        ping("2H", "a/task/long/pod/p2/start?run_labels=pod");
+
+        StateView view = server.log.latestView();
+        assertThat(new JobEvaluator(view, Permissions.ALL, Instant.now()).findFailingGroupKeys())
+                .isEmpty();
+        assertThat(new JobEvaluator(view, Permissions.ALL, Instant.now().plus(Duration.ofHours(5)))
+                        .findFailingGroupKeys())
+                .hasSize(1);
+    }
+
     @Test
     void tenThousandJobsAreTrackedWithBoundedAlerts() {
         TestReplica replica = new TestReplica();
-        JobSettings daily = JobSettingsParser.parse(Map.of("schedule", List.of("0 3 * * *")));
+        JobSettings daily = JobSettingsParser.parse(Map.of("schedule", List.of("0 3 * * *")))
+                .settings();
         replica.applyAll(IntStream.range(0, 21_000)
                 .mapToObj(i -> new Command.Ping(
                         GroupingKey.ofJob("nightly-" + i),

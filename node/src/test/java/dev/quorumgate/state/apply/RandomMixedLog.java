@@ -287,10 +287,11 @@ public final class RandomMixedLog {
                 pick(List.of("", "output")),
                 pick(List.of("", "db-1")),
                 JobSettingsParser.parse(pick(List.of(
-                        Map.of(),
-                        Map.of("schedule", List.of("@daily"), "grace", List.of("1m")),
-                        Map.of("run_labels", List.of("instance")),
-                        Map.of("schedule", List.of("none"))))),
+                                Map.of(),
+                                Map.of("schedule", List.of("@daily"), "grace", List.of("1m")),
+                                Map.of("run_labels", List.of("instance")),
+                                Map.of("schedule", List.of("none")))))
+                        .settings(),
                 pick(List.of("", "", "a mistake")),
                 flags.checked(),
                 flags.storeLimits(),

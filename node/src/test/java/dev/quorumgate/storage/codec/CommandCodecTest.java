@@ -105,7 +105,8 @@ class CommandCodecTest {
     @ParameterizedTest
     @ValueSource(strings = {"", "none", "build,pod"})
     void pingWithRunLabelsAndHostRequiresOnlyFormat7(String names) throws IOException {
-        JobSettings settings = JobSettingsParser.parse(Map.of("run_labels", List.of(names)));
+        JobSettings settings =
+                JobSettingsParser.parse(Map.of("run_labels", List.of(names))).settings();
         Ping ping = new Ping(
                 TestPushes.key("a"), Signal.EXIT, 0, 0, "", "db-1", settings, "", true, StoreLimits.UNLIMITED, "test");
 

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.common.tree;
 
 import java.util.Arrays;
 import java.util.function.Consumer;
@@ -7,18 +7,18 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the hashes that occur only once in a sequence. Reads the sequence lazily, on first use. Not thread-safe. */
-final class UniqueHashFinder {
+public final class UniqueHashFinder {
     private static final int RECENT_SLOTS = 1 << 13;
 
     private final Consumer<LongConsumer> sequence;
     private long @Nullable [] sorted;
 
-    UniqueHashFinder(Consumer<LongConsumer> sequence) {
+    public UniqueHashFinder(Consumer<LongConsumer> sequence) {
         this.sequence = sequence;
     }
 
     /** Returns whether the hash occurs exactly once. The hash must be in the sequence. */
-    boolean isUnique(long hash) {
+    public boolean isUnique(long hash) {
         if (sorted == null) {
             sorted = readSortedHashes();
         }

@@ -1,0 +1,347 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.gateway.rules.JobSettingsParser;
+import dev.quorumgate.gateway.schedule.DueTime;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.PushedMetric;
+import dev.quorumgate.proto.client.Gauge;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.state.apply.TestPushes;
+import dev.quorumgate.state.apply.TestReplica;
+import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.runs.Run;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+
+/**
+ * Simulates a job with a stated schedule and a seeded combination of documented settings. The job succeeds for a while,
+ * and then meets its {@link Fate}. The simulation knows when the job must alert from the formula in the manual alone.
+ * Times are seconds since the start of the simulation.
+ */
+final class ScheduledJob {
+    static final String JOB = "etl";
+
+    private static final long HOUR = 3600;
+    private static final long DAY = 24 * HOUR;
+    private static final Map<Long, String> CRON = Map.of(120L, "*/2 * * * *", HOUR, "0 * * * *", DAY, "0 0 * * *");
+
+    enum Fate {
+        HEALTHY,
+        STOPS,
+        HANGS,
+        CRASHES,
+        FAILS
+    }
+
+    /** Whether the job must have an alert. */
+    enum Truth {
+        QUIET,
+        ALERTS,
+        EITHER
+    }
+
+    private enum Declaration {
+        PING,
+        RULE,
+        REGEX_RULE
+    }
+
+    private enum Reports {
+        END_PING,
+        BOTH_PINGS,
+        BOTH_PINGS_AND_FINAL_PUSH,
+        BOTH_PINGS_AND_EARLY_PUSH,
+        PUSH
+    }
+
+    private enum Cleanup {
+        NONE,
+        EXPIRY,
+        DELETE_BEFORE_RUN,
+        DELETE_AFTER_SUCCESS
+    }
+
+    private record Event(long time, Runnable action) {}
+
+    private final TestReplica replica = new TestReplica();
+    private final List<Event> events = new ArrayList<>();
+    private final Map<String, List<String>> parameters = new TreeMap<>();
+    private final Map<String, Object> choices = new TreeMap<>();
+    private final Random random;
+    private final Fate fate;
+    private final long interval;
+    private final long duration;
+    private final Reports reports;
+    private final Declaration declaration;
+    private final Cleanup cleanup;
+    private final boolean usesCron;
+    private final boolean hasPods;
+    private final boolean hasRunIds;
+    private final boolean hasRunLabels;
+    private final boolean hasMaxDuration;
+    private final boolean hasShortSibling;
+    private final boolean hadWeekendHang;
+    private final boolean hasLateStart;
+    private final boolean retriesPings;
+    private final int failAfter;
+    private final int goodRuns;
+    private long now;
+
+    ScheduledJob(int seed) {
+        random = new Random(seed * 0x9E3779B97F4A7C15L); // similar seeds yield similar first numbers
+        fate = choose("fate", Fate.values());
+        interval = choose("interval", 120L, HOUR, DAY);
+        reports = choose("reports", Reports.values());
+        declaration = reports == Reports.PUSH
+                ? choose("declaration", Declaration.RULE, Declaration.REGEX_RULE)
+                : choose("declaration", Declaration.values());
+        usesCron = choose("cron", true, false);
+        hasPods = choose("pods", true, false);
+        hasRunIds = choose("rid", true, false);
+        hasRunLabels = declaration == Declaration.REGEX_RULE || choose("run_labels", true, true, false);
+        failAfter = choose("fail_after", 1, 3);
+        cleanup = choose("cleanup", Cleanup.values());
+        retriesPings = hasRunIds && choose("retried pings", true, false);
+        hasMaxDuration = sendsStart() && choose("max_duration", true, false, false);
+        boolean isDailyAndTimed = interval == DAY && sendsStart();
+        duration = isDailyAndTimed ? choose("duration", 10L, 3 * HOUR) : 10;
+        hasShortSibling = isDailyAndTimed && hasRunLabels && choose("short sibling", true, false);
+        goodRuns = fate == Fate.HEALTHY || fate == Fate.STOPS || !sendsStart()
+                ? choose("good runs", 1, 8, interval == 120 ? 130 : 8)
+                : choose("good runs", 0, 1, 8);
+        hadWeekendHang = isDailyAndTimed && goodRuns == 8 && choose("weekend hang", true, false);
+        hasLateStart = sendsStart() && duration == 10 && goodRuns == 8 && choose("late start", true, false);
+        declareSettings();
+    }
+
+    private void declareSettings() {
+        Map<String, String> settings = new TreeMap<>(Map.of("fail_after", "" + failAfter));
+        settings.put(usesCron ? "schedule" : "expected_every", usesCron ? CRON.get(interval) : interval + "s");
+        if (hasMaxDuration) {
+            settings.put("max_duration", timeLimit() + "s");
+        }
+        List<String> rule = new ArrayList<>(List.of(
+                declaration == Declaration.RULE ? "match: 'job=\"etl\"'" : "match: 'job=~\"et.+\"'",
+                "failed_when: 'ok == 0'"));
+        if (cleanup == Cleanup.EXPIRY) {
+            rule.add("expire_after: 1s, keep_push_time: 0s");
+        }
+        String runLabels = hasPods ? "pod" : "";
+        if (declaration == Declaration.PING) {
+            settings.forEach((name, value) -> parameters.put(name, List.of(value)));
+            if (hasRunLabels) {
+                parameters.put("run_labels", List.of(runLabels));
+            }
+            String[] mistake = choose(
+                            "extra parameter",
+                            "create=1",
+                            "grace=3600",
+                            "cron=daily",
+                            usesCron ? "expected_every=none" : "timezone=Europe/Berlin")
+                    .split("=", 2);
+            parameters.put(mistake[0], List.of(mistake[1]));
+        } else {
+            settings.forEach((name, value) -> rule.add(name + ": '" + value + "'"));
+            if (hasRunLabels) {
+                rule.add("run_labels: [" + runLabels + "]");
+            }
+        }
+        replica.run(TestRules.set("rules: [{" + String.join(", ", rule) + "}]"));
+    }
+
+    /** Returns whether the manual names this combination as one that {@code DELETE} requests hide. */
+    boolean isHiddenByDeletion() {
+        return cleanup == Cleanup.DELETE_BEFORE_RUN
+                && ((fate == Fate.FAILS && failAfter > 1 && !hasPods)
+                        || (fate == Fate.CRASHES && reports == Reports.BOTH_PINGS_AND_EARLY_PUSH));
+    }
+
+    /** Runs the simulation, and regularly passes the job's state and what it must be to the observer. */
+    void simulate(BiConsumer<JobEvaluator, Truth> observer) {
+        long brokenFrom = startOf(goodRuns);
+        long alertsFrom = alertsFrom();
+        for (int run = 0; startOf(run) < alertsFrom + 3 * interval; run++) {
+            scheduleRun(run);
+            // The first observation sees a run in progress. The others see the time between runs.
+            for (long offset : List.of(duration * 2 / 3, duration + 30, interval - 10)) {
+                long time = startOf(run) + offset;
+                boolean isRunning = offset < duration;
+                Truth truth;
+                if (time < brokenFrom || fate == Fate.HEALTHY) {
+                    truth = hadWeekendHang && run >= 2 && time < startOf(5) + duration ? Truth.EITHER : Truth.QUIET;
+                } else {
+                    // A DELETE clears a failure until the run fails again.
+                    boolean isCleared = isRunning && fate == Fate.FAILS && cleanup == Cleanup.DELETE_BEFORE_RUN;
+                    truth = time > alertsFrom && !isCleared ? Truth.ALERTS : Truth.EITHER;
+                }
+                if (truth == Truth.ALERTS || run < 10 || run % 20 == 0) {
+                    at(time, () -> observer.accept(new JobEvaluator(replica.view(), Permissions.ALL, now()), truth));
+                }
+            }
+        }
+        events.sort(Comparator.comparingLong(Event::time));
+        for (Event event : events) {
+            replica.advanceTime(Duration.ofSeconds(event.time - now));
+            now = event.time;
+            event.action.run();
+        }
+    }
+
+    /** Returns the latest time at which the manual allows a broken job to have no alert. */
+    private long alertsFrom() {
+        long lastRun = goodRuns == 0 ? startOf(0) : startOf(goodRuns - 1) + duration;
+        boolean pushesEarly = reports == Reports.BOTH_PINGS_AND_EARLY_PUSH;
+        return switch (fate) {
+            case HEALTHY -> startOf(goodRuns) + 2 * HOUR;
+            case STOPS -> dueAfter(lastRun);
+            case HANGS -> dueAfter(pushesEarly ? startOf(goodRuns) + 1 : lastRun) + timeLimit();
+            case CRASHES -> (pushesEarly ? startOf(goodRuns + failAfter - 1) : dueAfter(lastRun)) + timeLimit();
+            case FAILS -> startOf(goodRuns + failAfter - 1) + duration;
+        };
+    }
+
+    private long dueAfter(long lastRun) {
+        return usesCron
+                ? (lastRun / interval + 1) * interval + HOUR
+                : lastRun + interval + DueTime.toleranceFor(interval);
+    }
+
+    private long timeLimit() {
+        if (!sendsStart() || hasMaxDuration) {
+            return sendsStart() ? duration + 600 : 0;
+        }
+        boolean losesHistory = !hasPods && cleanup != Cleanup.NONE && cleanup != Cleanup.EXPIRY;
+        return goodRuns == 0 || (losesHistory && hasShortSibling) ? 12 * HOUR : Math.max(HOUR, 2 * duration);
+    }
+
+    private long startOf(int run) {
+        return run * interval + 5;
+    }
+
+    private boolean sendsStart() {
+        return reports != Reports.END_PING && reports != Reports.PUSH;
+    }
+
+    private void scheduleRun(int run) {
+        for (long time = startOf(run); hasShortSibling && time < startOf(run + 1); time += HOUR / 2) {
+            GroupingKey sibling = TestPushes.key(JOB, "task", "short");
+            at(time, () -> ping(sibling, Command.Signal.START, -1));
+            at(time + 1, () -> ping(sibling, Command.Signal.EXIT, -1));
+        }
+        boolean isBroken = run >= goodRuns && fate != Fate.HEALTHY;
+        boolean isWeekendHang = hadWeekendHang && run == 2;
+        if ((hadWeekendHang && (run == 3 || run == 4))
+                || (isBroken && (fate == Fate.STOPS || (fate == Fate.HANGS && run > goodRuns)))) {
+            return;
+        }
+        long start = startOf(run);
+        long end = isWeekendHang ? startOf(5) - 60 : start + duration;
+        // fail_after tolerates a single failure.
+        boolean succeeds = !isBroken && !isWeekendHang && !(failAfter > 1 && run % 7 == 3);
+        GroupingKey key = keyOf(run);
+        if (cleanup == Cleanup.DELETE_BEFORE_RUN) {
+            at(start, () -> replica.run(new Command.Delete(keyOf(run - 1))));
+        }
+        if (sendsStart()) {
+            at(hasLateStart && run == 6 ? end + 1 : start, () -> ping(key, Command.Signal.START, run));
+        }
+        if (reports == Reports.BOTH_PINGS_AND_EARLY_PUSH) {
+            at(start + 1, () -> push(key, 1));
+        }
+        if (!isBroken || fate == Fate.FAILS) {
+            at(end, () -> finishRun(key, run, succeeds));
+        }
+        at(end + 5, () -> cleanUp(key, succeeds, run));
+    }
+
+    private void finishRun(GroupingKey key, int run, boolean succeeds) {
+        if (reports == Reports.PUSH || reports == Reports.BOTH_PINGS_AND_FINAL_PUSH) {
+            push(key, succeeds ? 1 : 0);
+        }
+        if (reports != Reports.PUSH) {
+            ping(key, succeeds ? Command.Signal.EXIT : Command.Signal.FAIL, run);
+        }
+    }
+
+    private void cleanUp(GroupingKey key, boolean hasSucceeded, int run) {
+        if (cleanup == Cleanup.DELETE_AFTER_SUCCESS && hasSucceeded) {
+            replica.run(new Command.Delete(key));
+        }
+        for (int tick = 0; tick < 3 && cleanup == Cleanup.EXPIRY; tick++) {
+            replica.run(new Command.Expire(replica.view().rules().clock().nowNanos(), Long.MAX_VALUE, List.of(key)));
+        }
+        if (run % 20 == 0) {
+            new RunPruner(replica::view, command -> CompletableFuture.completedFuture(replica.run(command)), () -> true)
+                    .run(now());
+        }
+    }
+
+    private GroupingKey keyOf(int run) {
+        return hasPods
+                ? TestPushes.key(JOB, "task", "main", "pod", "etl-" + (29_000_000 + run * interval / 60) + "-x7k2p")
+                : TestPushes.key(JOB, "task", "main");
+    }
+
+    private void push(GroupingKey key, int ok) {
+        byte[] value = Metric.newBuilder()
+                .setGauge(Gauge.newBuilder().setValue(ok))
+                .build()
+                .toByteArray();
+        replica.run(TestPushes.put(
+                key,
+                TestPushes.family("ok", MetricType.GAUGE, new PushedMetric(List.of(), value, Optional.empty(), true))));
+    }
+
+    /** Sends a ping. A negative run number stands for a run of the sibling check, which has no run ID. */
+    private void ping(GroupingKey key, Command.Signal signal, int run) {
+        JobSettingsParser.Result parsed = JobSettingsParser.parse(parameters);
+        boolean hasRunId = hasRunIds && run >= 0;
+        for (int attempt = 0; attempt < (retriesPings && hasRunId ? 2 : 1); attempt++) {
+            replica.run(new Command.Ping(
+                    key,
+                    signal,
+                    0,
+                    hasRunId ? Run.hashRunId("run-" + run) : 0,
+                    "",
+                    "",
+                    parsed.settings(),
+                    parsed.error(),
+                    true,
+                    StoreLimits.UNLIMITED,
+                    "test"));
+        }
+    }
+
+    private void at(long time, Runnable action) {
+        events.add(new Event(time, action));
+    }
+
+    private Instant now() {
+        return Instant.ofEpochSecond(now, TestReplica.START_NANOS);
+    }
+
+    @SafeVarargs
+    private <T> T choose(String name, T... options) {
+        T choice = options[random.nextInt(options.length)];
+        choices.put(name, choice);
+        return choice;
+    }
+
+    @Override
+    public String toString() {
+        return choices + " after " + Duration.ofSeconds(now);
+    }
+}
