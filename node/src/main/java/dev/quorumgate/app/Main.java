@@ -1,15 +1,12 @@
 package dev.quorumgate.app;
 
 import dev.quorumgate.admin.cli.Cli;
+import dev.quorumgate.admin.cli.StandardStreams;
 import dev.quorumgate.admin.cli.SubcommandFinder;
 import dev.quorumgate.admin.cli.base.HttpRequests;
 import dev.quorumgate.app.lifecycle.NodeExitCode;
 import dev.quorumgate.app.logging.Logging;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
-import java.io.OutputStreamWriter;
-import java.io.PrintStream;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -39,14 +36,14 @@ public final class Main {
         String command = arguments.isEmpty() ? "" : arguments.get(0);
         switch (command) {
             case "serve" -> ServeCommand.run(arguments.subList(1, arguments.size()));
-            case "--version" -> System.out.print(BuildInfo.load().formatVersionOutput());
+            case "--version" -> printAndExit(BuildInfo.load().formatVersionOutput());
             case "help" ->
                 printHelp(arguments.stream()
                         .skip(1)
                         .takeWhile(word -> !word.startsWith("-"))
                         .toList());
             case "--help", "-h" -> printHelp(List.of());
-            case "--help-long", "--help-man" -> System.out.print(Cli.usage() + "\n" + ServeCommand.formatFlagHelp());
+            case "--help-long", "--help-man" -> printAndExit(Cli.usage() + "\n" + ServeCommand.formatFlagHelp());
             default -> {
                 // Like the Pushgateway, start a server if there are only flags, or no arguments.
                 if (command.isEmpty()
@@ -58,7 +55,7 @@ public final class Main {
                 if (DATA_FILE_COMMANDS.contains(command)) {
                     Logging.silence();
                 }
-                System.exit(Cli.run(arguments, newUtf8Writer(System.out), newUtf8Writer(System.err)));
+                System.exit(StandardStreams.ofProcess().run(arguments));
             }
         }
     }
@@ -75,19 +72,19 @@ public final class Main {
 
     private static void printHelp(List<String> topic) {
         if (topic.isEmpty()) {
-            System.out.print(Cli.usage());
+            printAndExit(Cli.usage());
         } else if (topic.get(0).equals("flags")) {
-            System.out.print(Cli.sharedFlags());
+            printAndExit(Cli.sharedFlags());
         } else if (topic.get(0).equals("serve")) {
             ServeCommand.run(List.of("--help"));
         } else {
             List<String> helpArguments =
                     Stream.concat(topic.stream(), Stream.of("--help")).toList();
-            System.exit(Cli.run(helpArguments, newUtf8Writer(System.out), newUtf8Writer(System.err)));
+            System.exit(StandardStreams.ofProcess().run(helpArguments));
         }
     }
 
-    private static PrintWriter newUtf8Writer(PrintStream stream) {
-        return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8));
+    static void printAndExit(String text) {
+        System.exit(StandardStreams.ofProcess().print(text));
     }
 }

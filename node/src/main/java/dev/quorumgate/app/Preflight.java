@@ -222,8 +222,13 @@ final class Preflight {
                 && !config.cluster().autoJoins()) {
             BootstrapRestore.requireBackupFile(config.restoreFrom().get());
         }
-        if (existing.isPresent()) {
+        if (existing.isEmpty()) {
+            BootstrapRestore.requireNoInterruptedRestore(config);
+        } else {
             try (DataDirectory directory = existing.get()) {
+                if (!BootstrapRestore.hasData(directory)) {
+                    BootstrapRestore.requireNoInterruptedRestore(config);
+                }
                 if (withContent) {
                     DataIntegrityCheck.requireReadable(
                             directory, DataDirectoryCheck.dryRun(directory, config.cluster()));

@@ -43,7 +43,7 @@ final class ServeCommand {
 
     static void run(List<String> arguments) {
         if (arguments.stream().anyMatch(HELP_FLAGS::contains)) {
-            System.out.print("usage: quorumgate serve [--check[=config|addresses]] [flags]\n\n"
+            Main.printAndExit("usage: quorumgate serve [--check[=config|addresses]] [flags]\n\n"
                     + "--check reports everything that would prevent a start, without starting a node. --check=config checks the flags,\n"
                     + "their files, permissions and port conflicts, and works while the node runs. --check=addresses requires all ports to be free.\n"
                     + "Without other flags, an installed package checks the settings of the systemd service.\n\n"
@@ -51,7 +51,7 @@ final class ServeCommand {
             return;
         }
         if (arguments.contains("--version")) {
-            System.out.print(BuildInfo.load().formatVersionOutput());
+            Main.printAndExit(BuildInfo.load().formatVersionOutput());
             return;
         }
         NodeConfig config;

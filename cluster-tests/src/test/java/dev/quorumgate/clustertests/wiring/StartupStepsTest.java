@@ -5,6 +5,7 @@ import static dev.quorumgate.clustertests.wiring.Nodes.scrape;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.Await;
+import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Directories;
@@ -57,6 +58,9 @@ class StartupStepsTest {
         ClusterNode node = createNode(run);
         Files.createDirectories(DataLayout.restoreWorkDirectory(node.storage()));
 
+        Cli.Result check = Cli.of(run, List.of()).run("serve", "--check", "--storage.path=" + node.storage());
+
+        assertThat(check.err()).contains("was interrupted; repeat it");
         assertStartupFails(node, "was interrupted; repeat it");
     }
 

@@ -34,18 +34,24 @@ public final class BootstrapRestore {
      * Deletes the temporary files of an interrupted restore. Throws instead if the node would then start without data.
      */
     public static void cleanUpInterruptedRestore(NodeConfig config, DataDirectory directory) throws IOException {
-        Path leftovers = DataLayout.restoreWorkDirectory(directory.path());
-        if (Files.exists(leftovers)
-                && config.restoreFrom().isEmpty()
-                && config.cluster().joinAddresses().isEmpty()
-                && !hasData(directory)) {
-            throw new IOException("a restore to data directory '" + directory.path()
-                    + "' was interrupted; repeat it, or delete '" + leftovers + "' to start without data");
+        if (!hasData(directory)) {
+            requireNoInterruptedRestore(config);
         }
-        WorkingCopy.deleteRecursively(leftovers);
+        WorkingCopy.deleteRecursively(DataLayout.restoreWorkDirectory(directory.path()));
     }
 
-    private static boolean hasData(DataDirectory directory) throws IOException {
+    /** Throws if a restore was interrupted, and nothing else would give data to this node, which has none. */
+    public static void requireNoInterruptedRestore(NodeConfig config) throws IOException {
+        Path leftovers = DataLayout.restoreWorkDirectory(config.storage());
+        if (Files.exists(leftovers)
+                && config.restoreFrom().isEmpty()
+                && config.cluster().joinAddresses().isEmpty()) {
+            throw new IOException("a restore to data directory '" + config.storage()
+                    + "' was interrupted; repeat it, or delete '" + leftovers + "' to start without data");
+        }
+    }
+
+    public static boolean hasData(DataDirectory directory) throws IOException {
         return directory
                 .readIdentity()
                 .filter(DataDirectory.Identity::hasCluster)

@@ -46,7 +46,7 @@ public final class MembershipHeaders {
                 : Optional.empty();
     }
 
-    /** Adds the node name and cluster ID headers to the response, for {@code doctor --http}. */
+    /** Adds the node name and cluster ID headers to the response, for {@code doctor --http} and {@code import}. */
     public void addIdentityHeaders(Context ctx) {
         ctx.header(NODE, nodeName).header(CLUSTER_ID, cluster.id().get());
     }

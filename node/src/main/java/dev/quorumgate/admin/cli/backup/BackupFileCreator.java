@@ -29,6 +29,7 @@ final class BackupFileCreator {
         // The PID keeps concurrent commands with the same target file apart.
         Path tempFile = file.resolveSibling(
                 file.getFileName() + "." + ProcessHandle.current().pid() + ".part");
+        tempFile.toFile().deleteOnExit(); // a signal skips the finally block
         try {
             Files.deleteIfExists(tempFile);
             Files.createFile(

@@ -8,7 +8,9 @@ import dev.quorumgate.storage.backup.BackupReader;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
@@ -71,6 +74,27 @@ public final class BackupResolver {
                             + describeNewestPerCluster(backups));
         }
         return backups.get(0).file;
+    }
+
+    /** Fails if the directory has an unreadable backup that was not modified before the given one. */
+    static void requireNoNewerUnreadable(Path directory, Path newest) throws IOException {
+        Set<Path> readable = listBackups(directory, warning -> {}).stream()
+                .map(FoundBackup::file)
+                .collect(Collectors.toSet());
+        FileTime newestTime = Files.getLastModifiedTime(newest);
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.qgb")) {
+            for (Path file : files) {
+                if (!readable.contains(file)
+                        && Files.getLastModifiedTime(file, LinkOption.NOFOLLOW_LINKS)
+                                        .compareTo(newestTime)
+                                >= 0) {
+                    throw new CliException(
+                            ExitCode.FAILED,
+                            "'" + file + "' is unreadable, and may be the newest backup; copy it again or delete it"
+                                    + "\nto verify the newest readable backup, specify '" + newest + "'");
+                }
+            }
+        }
     }
 
     /** Returns a message suffix that names the newest backup of each cluster, on separate lines. */

@@ -1,11 +1,13 @@
 package dev.quorumgate.admin.cli.backup;
 
 import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.CommandClock;
 import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.IdleCallTimeout;
 import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.admin.cli.base.Terminal;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.cluster.recovery.BackupFile;
 import dev.quorumgate.proto.admin.BackupPart;
@@ -73,9 +75,17 @@ public final class BackupSaveCommand extends OnlineCommand {
     @Override
     protected ExitCode run(Endpoints endpoints) throws IOException {
         if (file.equals(STANDARD_OUTPUT)) {
-            downloadBackup(endpoints, new FileOutputStream(FileDescriptor.out));
+            if (Terminal.isTerminal(Terminal.STDOUT)) {
+                throw usageError(
+                        "a terminal would damage the backup; redirect stdout, and run ssh, docker or kubectl without -t");
+            }
+            downloadBackup(endpoints, CommandClock.stoppingFor(new FileOutputStream(FileDescriptor.out)));
             printMessage("to check the result: quorumgate backup verify");
             return ExitCode.DONE;
+        }
+        if (Files.exists(file) && (!Files.isRegularFile(file) || isFileDescriptor(file))) {
+            throw new CliException(
+                    ExitCode.REFUSED, "'" + file + "' is not a regular file; specify a file, or - for stdout");
         }
         if (Files.exists(file) && !isOverwriting) {
             throw new CliException(
@@ -88,6 +98,13 @@ public final class BackupSaveCommand extends OnlineCommand {
         printReport(BackupReport.of(file, facts)
                 .addField("millis", "time", Cell.ofMillis((System.nanoTime() - startNanos) / 1_000_000)));
         return ExitCode.DONE;
+    }
+
+    /** Returns whether an existing path is a link such as {@code /dev/stdout}, which may lead to a regular file. */
+    private static boolean isFileDescriptor(Path path) throws IOException {
+        Path link = path.toAbsolutePath();
+        return link.resolveSibling(".").toRealPath().toString().matches("/proc/.+/fd|/dev/fd")
+                || (Files.isSymbolicLink(link) && isFileDescriptor(link.resolveSibling(Files.readSymbolicLink(link))));
     }
 
     private void downloadBackup(Endpoints endpoints, OutputStream out) throws IOException {

@@ -5,6 +5,7 @@ import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.cluster.recovery.BackupFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -21,6 +22,9 @@ public final class BackupVerifyCommand extends CliCommand {
     @Override
     protected ExitCode run() throws IOException {
         Path file = BackupResolver.resolve(path, this::printMessage);
+        if (Files.isDirectory(path)) {
+            BackupResolver.requireNoNewerUnreadable(path, file);
+        }
         printReport(BackupReport.of(file, BackupFile.verify(file)).addField("intact", Cell.of(true, "yes")));
         return ExitCode.DONE;
     }

@@ -72,11 +72,7 @@ public abstract class CliCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() throws Exception {
-        ExitCode code = run();
-        if (out().checkError()) {
-            throw new CliException(ExitCode.FAILED, "cannot write to stdout");
-        }
-        return code.number();
+        return run().number();
     }
 
     protected final PrintWriter out() {
@@ -109,7 +105,7 @@ public abstract class CliCommand implements Callable<Integer> {
     /** Reads the text file that a flag specifies. A missing file is a usage error. */
     protected final String readTextFile(String flag, Path file) throws IOException {
         try {
-            return UnicodeText.decode(Files.readAllBytes(file));
+            return UnicodeText.decode(CommandClock.whileStopped(() -> Files.readAllBytes(file)));
         } catch (NoSuchFileException e) {
             throw usageError(flag + ": there is no file '" + file + "'");
         }

@@ -23,7 +23,6 @@ public abstract class ClusterCommand extends CliCommand {
             names = "--endpoints",
             paramLabel = "HOST:PORT,...",
             split = ",",
-            defaultValue = "${env:QUORUMGATE_ENDPOINTS:-}",
             description = "Admin addresses of nodes, HOST:9192,... The command uses the first ready node,"
                     + " or else the first reachable node. Default: QUORUMGATE_ENDPOINTS, or the local node.",
             order = 90)
@@ -85,11 +84,16 @@ public abstract class ClusterCommand extends CliCommand {
     }
 
     private Endpoints connect() {
+        // An unset shell variable gives an empty flag, which must not redirect the command to the local node.
+        List<String> addresses = endpoints.stream().allMatch(String::isBlank)
+                ? List.of(
+                        System.getenv().getOrDefault("QUORUMGATE_ENDPOINTS", "").split(",", -1))
+                : endpoints;
         // Explicit endpoints may belong to another cluster than the local service.
-        Optional<LocalService> service = endpoints.stream().allMatch(String::isBlank)
+        Optional<LocalService> service = addresses.stream().allMatch(String::isBlank)
                 ? LocalService.of(System.getenv(), Machine.LOCAL)
                 : Optional.empty();
         int localPort = service.map(LocalService::adminPort).orElse(Member.ADMIN_PORT);
-        return new Endpoints(endpoints, localPort, maxWait(), timeout, tls.loadTls(service));
+        return new Endpoints(addresses, localPort, maxWait(), timeout, tls.loadTls(service));
     }
 }

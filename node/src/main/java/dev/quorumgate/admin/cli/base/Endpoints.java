@@ -79,7 +79,7 @@ public final class Endpoints implements AutoCloseable {
                 .distinct()
                 .toList();
         this.addresses = configuredOrLocalAddresses();
-        this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+        this.deadlineNanos = CommandClock.nanoTime() + timeout.toNanos();
     }
 
     private List<String> configuredOrLocalAddresses() {
@@ -111,6 +111,16 @@ public final class Endpoints implements AutoCloseable {
     /** Returns all endpoints, in the order in which they are tried. */
     public List<String> addresses() {
         return addresses;
+    }
+
+    /** Starts asking each configured endpoint for its cluster ID. */
+    public ClusterIdCheck startClusterIdCheck() {
+        return new ClusterIdCheck(
+                configured.size() > 1
+                        ? configured.stream().filter(Endpoints::isPortInRange).toList()
+                        : List.of(),
+                this::openChannel,
+                this::remainingTime);
     }
 
     /** Moves endpoints that are known to accept connections to the front of the list. */
@@ -150,7 +160,7 @@ public final class Endpoints implements AutoCloseable {
     }
 
     private long remainingNanos() {
-        return Math.max(1, deadlineNanos - System.nanoTime());
+        return Math.max(1, deadlineNanos - CommandClock.nanoTime());
     }
 
     private ManagedChannel channel() {

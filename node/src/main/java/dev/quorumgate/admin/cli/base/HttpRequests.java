@@ -20,6 +20,11 @@ public final class HttpRequests {
                 .merge("jdk.httpclient.allowRestrictedHeaders", "host", (existing, added) -> existing + "," + added);
     }
 
+    /** Returns a URL, which may be malformed, without its password and its query, for messages. */
+    public static String redact(String url) {
+        return url.replaceFirst("(?s)^(\\w+://|(?=[^/]*:)).*@", "$1***@").replaceFirst("(?s)(://.*?\\?).+", "$1***");
+    }
+
     /** Returns true if the host name contains an underscore, in which case {@link URI#getHost} returns null. */
     public static boolean hasUnderscoreInHost(URI url) {
         return String.valueOf(url.getRawAuthority()).matches("[\\w.-]*_[\\w.-]*(:\\d+)?");

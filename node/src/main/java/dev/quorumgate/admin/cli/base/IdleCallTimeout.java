@@ -15,7 +15,7 @@ public final class IdleCallTimeout implements AutoCloseable {
     private volatile boolean hasTimedOut;
 
     private IdleCallTimeout(Duration initialTimeout, Duration timeout, String timeoutMessage) {
-        this.deadlineNanos = System.nanoTime() + initialTimeout.toNanos();
+        this.deadlineNanos = CommandClock.nanoTime() + initialTimeout.toNanos();
         this.timeout = timeout;
         this.timeoutMessage = timeoutMessage;
         this.thread = new Thread(this::cancelWhenIdle, "stall-guard");
@@ -36,7 +36,7 @@ public final class IdleCallTimeout implements AutoCloseable {
 
     /** Restarts the idle timer. */
     public void recordProgress() {
-        deadlineNanos = System.nanoTime() + timeout.toNanos();
+        deadlineNanos = CommandClock.nanoTime() + timeout.toNanos();
     }
 
     /** An action whose gRPC calls are subject to the idle timeout. */
@@ -72,11 +72,7 @@ public final class IdleCallTimeout implements AutoCloseable {
 
     private void cancelWhenIdle() {
         try {
-            long remainingNanos = deadlineNanos - System.nanoTime();
-            while (remainingNanos > 0) {
-                Thread.sleep(Duration.ofNanos(remainingNanos).toMillis() + 1);
-                remainingNanos = deadlineNanos - System.nanoTime();
-            }
+            CommandClock.sleepUntil(() -> deadlineNanos);
             hasTimedOut = true;
             context.cancel(null);
         } catch (InterruptedException e) {

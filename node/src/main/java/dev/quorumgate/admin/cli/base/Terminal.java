@@ -15,7 +15,7 @@ import java.util.OptionalInt;
  */
 public final class Terminal {
     static final int STDIN = 0;
-    static final int STDOUT = 1;
+    public static final int STDOUT = 1;
     static final int STDERR = 2;
 
     private static final int DEFAULT_WIDTH = 80;
@@ -58,7 +58,7 @@ public final class Terminal {
         }
     }
 
-    static boolean isTerminal(int descriptor) {
+    public static boolean isTerminal(int descriptor) {
         try {
             String target = Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor))
                     .toString();

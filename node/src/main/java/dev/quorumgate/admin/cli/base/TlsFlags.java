@@ -83,17 +83,17 @@ final class TlsFlags {
 
     /**
      * Returns the path of a PEM file, or null if none is configured. The order of precedence is the file's flag,
-     * {@code --tls-dir}, the file's environment variable, and {@code QUORUMGATE_TLS_DIR}.
+     * {@code --tls-dir}, the file's environment variable, and {@code QUORUMGATE_TLS_DIR}. Empty values are skipped.
      */
     private @Nullable Path resolvePemFile(@Nullable Path flag, String variable, Function<PemFiles, Path> inDirectory) {
-        if (flag != null) {
+        if (flag != null && !flag.toString().isEmpty()) {
             return flag;
         }
-        if (directory != null) {
+        if (directory != null && !directory.toString().isEmpty()) {
             return inDirectory.apply(PemFiles.inDirectory(directory));
         }
         String file = System.getenv(variable);
-        if (file != null) {
+        if (file != null && !file.isEmpty()) {
             return Path.of(file);
         }
         String defaultDirectory = System.getenv().getOrDefault("QUORUMGATE_TLS_DIR", "");

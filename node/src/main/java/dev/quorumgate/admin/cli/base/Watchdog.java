@@ -15,10 +15,11 @@ final class Watchdog {
 
     /** Starts a watchdog that halts the JVM shortly after the timeout, unless it is stopped first. */
     static Watchdog start(Duration timeout, PrintWriter err) {
+        long deadlineNanos = CommandClock.nanoTime() + timeout.plus(GRACE).toNanos();
         Thread thread = new Thread(
                 () -> {
                     try {
-                        Thread.sleep(timeout.plus(GRACE).toMillis());
+                        CommandClock.sleepUntil(() -> deadlineNanos);
                         err.println("quorumgate: not finished after " + timeout.toSeconds() + " s; it is "
                                 + "unknown whether the command had an effect");
                         err.flush();

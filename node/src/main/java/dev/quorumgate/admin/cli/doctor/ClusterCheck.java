@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.cli.doctor;
 
+import dev.quorumgate.admin.cli.base.ClusterIdCheck;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.model.Member;
@@ -36,7 +37,7 @@ public final class ClusterCheck {
 
     static void run(StatusReply status, UnreachableMemberFindings unreachable, Findings findings) {
         ClusterCheck check = new ClusterCheck(status, unreachable, findings);
-        if (!hasCluster(status)) {
+        if (!ClusterIdCheck.hasCluster(status)) {
             check.reportPendingStartup();
             return;
         }
@@ -44,13 +45,6 @@ public final class ClusterCheck {
         check.checkMembers();
         check.checkAddresses();
         check.checkVersions();
-    }
-
-    /**
-     * Returns true if the responding node belongs to a cluster, and false if it is waiting to bootstrap or to be added.
-     */
-    static boolean hasCluster(StatusReply status) {
-        return status.getMembersList().stream().anyMatch(row -> row.getReport().getRole() != Role.WAITING);
     }
 
     /** Returns an error message if several members claim to be the leader. */

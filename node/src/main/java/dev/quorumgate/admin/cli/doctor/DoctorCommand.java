@@ -1,6 +1,7 @@
 package dev.quorumgate.admin.cli.doctor;
 
 import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ClusterIdCheck;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineCommand;
@@ -77,6 +78,12 @@ public final class DoctorCommand extends OnlineCommand {
 
     @Override
     protected ExitCode run(Endpoints endpoints) throws Exception {
+        try (ClusterIdCheck clusterIds = endpoints.startClusterIdCheck()) {
+            return diagnose(endpoints, clusterIds);
+        }
+    }
+
+    private ExitCode diagnose(Endpoints endpoints, ClusterIdCheck clusterIds) throws Exception {
         Findings findings = new Findings();
         EndpointCheck endpointCheck =
                 new EndpointCheck(endpoints.addresses(), endpoints.remainingTimeAtMost(CONNECT_TIMEOUT_MAX));
@@ -98,6 +105,9 @@ public final class DoctorCommand extends OnlineCommand {
         } catch (CliException e) {
             failure = Optional.of(e);
         }
+        clusterIds
+                .findMismatch()
+                .ifPresent(mismatch -> findings.addError("endpoints", "", mismatch, ClusterIdCheck.ADVICE));
         List<X509Certificate> caCerts =
                 httpCaCerts == null ? List.of() : readCertificates("--http-ca-file", httpCaCerts);
         HttpCheck http =
@@ -124,7 +134,7 @@ public final class DoctorCommand extends OnlineCommand {
     private List<DiagnoseReply> checkClusterAndNodes(
             Endpoints endpoints, StatusReply status, UnreachableMemberFindings unreachable, Findings findings) {
         ClusterCheck.run(status, unreachable, findings);
-        boolean hasCluster = ClusterCheck.hasCluster(status);
+        boolean hasCluster = ClusterIdCheck.hasCluster(status);
         List<String> names = status.getMembersList().stream()
                 .map(StatusReply.Row::getReport)
                 .filter(report -> !hasCluster || (report.getRole() != Role.SILENT && report.getRole() != Role.WAITING))

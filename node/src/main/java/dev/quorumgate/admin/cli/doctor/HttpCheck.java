@@ -19,6 +19,7 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -70,9 +71,11 @@ final class HttpCheck {
     /**
      * Checks that the URL leads to a ready node of this cluster.
      *
-     * @param url {@code http://host:port}, with an optional path prefix
+     * @param givenUrl {@code http://host:port}, with an optional path prefix
      */
-    void run(String url, Duration maxWait) throws InterruptedException {
+    void run(String givenUrl, Duration maxWait) throws InterruptedException {
+        String url = givenUrl.replaceFirst(
+                "(?s)://.*@", "://"); // the HTTP client ignores a password, and findings must not show it
         try {
             checkReadiness(url, HttpRequests.newBuilder(URI.create(url.replaceAll("/+$", "") + "/-/ready")), maxWait);
         } catch (UnknownHostException e) {
@@ -96,13 +99,23 @@ final class HttpCheck {
                                 .map(X509Certificate.class::cast)
                                 .toList());
             }
-            Set<String> foreignNodes = findOtherClusterNodes(request, response, startNanos + maxWait.toNanos() / 2);
+            List<HttpResponse<String>> responses =
+                    sampleBackends(request, response, startNanos + maxWait.toNanos() / 2);
+            Set<String> foreignNodes = new TreeSet<>();
+            responses.forEach(each -> describeIfOtherCluster(each).ifPresent(foreignNodes::add));
             if (!foreignNodes.isEmpty()) {
                 findings.addError(
                         "http",
                         url,
                         "it leads to another cluster: " + String.join(", ", foreignNodes),
                         "this cluster does not get the pushes to that node; stop the node, or take it out of the load balancer");
+            } else if (responses.stream().anyMatch(HttpCheck::isFromOtherServer)) {
+                findings.addWarning(
+                        "http",
+                        url,
+                        "it responds without the header " + MembershipHeaders.NODE
+                                + ", so it may lead to a Pushgateway",
+                        "point it to this cluster; ignore this if a proxy responds to /-/ready itself");
             } else if (response.statusCode() == OK) {
                 findings.addOk("http", url, "it is ready");
             } else if (response.body().contains(NGINX_CLIENT_CERT_ERROR)) {
@@ -155,25 +168,25 @@ final class HttpCheck {
         }
     }
 
-    /**
-     * Returns the nodes of other clusters that respond to the request. Sends the request repeatedly, because a load
-     * balancer may route it to a different node each time.
-     */
-    private Set<String> findOtherClusterNodes(
+    /** Sends the request repeatedly, because a load balancer may route it to a different server each time. */
+    private List<HttpResponse<String>> sampleBackends(
             HttpRequest.Builder request, HttpResponse<String> firstResponse, long deadlineNanos)
             throws InterruptedException {
-        Set<String> foreignNodes = new TreeSet<>();
-        describeIfOtherCluster(firstResponse).ifPresent(foreignNodes::add);
-        for (int i = 1; i < REQUESTS_MAX && !clusterId.isEmpty() && deadlineNanos - System.nanoTime() > 0; i++) {
+        List<HttpResponse<String>> responses = new ArrayList<>(List.of(firstResponse));
+        while (responses.size() < REQUESTS_MAX && !clusterId.isEmpty() && deadlineNanos - System.nanoTime() > 0) {
             try {
-                describeIfOtherCluster(send(
-                                tlsContext, request, Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()))))
-                        .ifPresent(foreignNodes::add);
+                responses.add(
+                        send(tlsContext, request, Duration.ofNanos(Math.max(1, deadlineNanos - System.nanoTime()))));
             } catch (IOException e) {
                 break; // the other checks report a member that is down
             }
         }
-        return foreignNodes;
+        return responses;
+    }
+
+    private static boolean isFromOtherServer(HttpResponse<String> response) {
+        return response.statusCode() == OK
+                && response.headers().firstValue(MembershipHeaders.NODE).isEmpty();
     }
 
     private Optional<String> describeIfOtherCluster(HttpResponse<String> response) {

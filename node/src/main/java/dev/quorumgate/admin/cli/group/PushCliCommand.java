@@ -2,6 +2,7 @@ package dev.quorumgate.admin.cli.group;
 
 import com.google.protobuf.ByteString;
 import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.CommandClock;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineCommand;
@@ -63,12 +64,13 @@ public final class PushCliCommand extends OnlineCommand {
         if (group.labels().isEmpty()) {
             throw usageError("specify the group with --job JOB, and -g NAME=VALUE for each additional label");
         }
+        ByteString body = CommandClock.whileStopped(this::readBody);
         PushReply reply = send(
                 endpoints,
                 PushRequest.newBuilder()
                         .addAllLabels(group.labels())
                         .setContentType(contentType)
-                        .setBody(readBody())
+                        .setBody(body)
                         .setReplaceGroup(isReplacing)
                         .setDryRun(isDryRun)
                         .setIdempotencyKey(idempotencyKey)

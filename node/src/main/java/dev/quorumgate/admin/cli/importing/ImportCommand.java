@@ -5,6 +5,7 @@ import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.admin.cli.base.HttpRequests;
 import dev.quorumgate.admin.cli.base.OnlineCommand;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -123,7 +124,7 @@ public final class ImportCommand extends OnlineCommand {
             printMessage("warning: '" + location + "' is empty; if you expected a backup, it was not copied correctly");
         }
         ImportSource source =
-                address.isPresent() ? UrlSource.open(address.get(), timeout()) : new FileSource(Path.of(location));
+                address.isPresent() ? openUrl(address.get(), endpoints) : new FileSource(Path.of(location));
         if (addsToTotals) {
             requireLogFormat(fetchStatus(endpoints), LogFormat.BOUNDED_WORK, "--add-to-totals");
         }
@@ -155,6 +156,22 @@ public final class ImportCommand extends OnlineCommand {
             }
             return report.countGroups(GroupUploader.Result.REFUSED) > 0 ? ExitCode.FAILED : ExitCode.DONE;
         }
+    }
+
+    /** After a migration, the old gateway's address often leads to the new cluster. */
+    private UrlSource openUrl(SourceAddress address, Endpoints endpoints) throws InterruptedException {
+        UrlSource source = UrlSource.open(address, timeout());
+        Optional<String> clusterId = source.fetchClusterId();
+        if (clusterId.isPresent()
+                && clusterId.get().equals(fetchStatus(endpoints).getClusterId())) {
+            String problem = address + " leads to this cluster; use the old gateway's own address";
+            if (addsToTotals) {
+                throw new CliException(
+                        ExitCode.REFUSED, "nothing was imported, because the totals would double: " + problem);
+            }
+            printMessage("warning: " + problem);
+        }
+        return source;
     }
 
     private static boolean isBackup(Path path) throws IOException {
@@ -226,7 +243,7 @@ public final class ImportCommand extends OnlineCommand {
         try {
             address = SourceAddress.of(location);
         } catch (IllegalArgumentException e) {
-            throw usageError("'" + location + "': "
+            throw usageError("'" + HttpRequests.redact(location) + "': "
                     + (location.contains("://") ? "" : "there is no such file; otherwise ") + e.getMessage());
         }
         if ((user == null) != (passwordFile == null)) {

@@ -3,6 +3,7 @@ package dev.quorumgate.admin.cli.importing;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.importing.ImportWarnings.LossKind;
+import dev.quorumgate.http.auth.MembershipHeaders;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.io.BufferedInputStream;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -53,6 +55,20 @@ public final class UrlSource implements ImportSource {
         UrlSource source = new UrlSource(address, timeout);
         source.fetchApiData("/api/v1/status", source::parseStatus);
         return source;
+    }
+
+    /** Returns the server's cluster ID, or empty if it is not a Quorumgate node. */
+    Optional<String> fetchClusterId() throws InterruptedException {
+        // A proxy may respond to /-/ready itself, and older nodes send the header only there.
+        for (String path : List.of("/api/v1/status", "/-/ready")) {
+            HttpResponse<InputStream> response = client.send(path, "*/*");
+            client.readErrorExcerpt(response); // closes the body
+            Optional<String> id = response.headers().firstValue(MembershipHeaders.CLUSTER_ID);
+            if (id.isPresent()) {
+                return id;
+            }
+        }
+        return Optional.empty();
     }
 
     @Override

@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
         description = {
             "Replace all rules of the cluster, and show which groups are affected.",
             "To add or change a single rule, use 'rules edit'.",
-            "In an interactive terminal, the command asks before it removes the access section or stops aggregating"
-                    + " stored totals.",
+            "In an interactive terminal, the command asks before it removes the access section, stops aggregating"
+                    + " stored totals or expires stored metrics.",
             "If the access section locks clients out, --yes is required; without it, nothing changes,"
                     + " and the exit code is 6."
         })
@@ -56,7 +56,7 @@ public final class RulesApplyCommand extends RulesFileCommand {
         ApplyRulesRequest.Builder request = ApplyRulesRequest.newBuilder().setText(text);
         ApplyRulesReply preview = sendRules(file(), request.setDryRun(true), expectedVersion());
         boolean needsYesFlag = preview.getNeedsConfirmation();
-        if (needsYesFlag || describeRisks(preview, text).isEmpty()) {
+        if (needsYesFlag || describeRisksForPrompt(preview, text).isEmpty()) {
             return apply(text); // omits the version, which needs log format 8
         }
         if (!confirmChange(prompt, file(), preview, text)) {

@@ -3,6 +3,7 @@ package dev.quorumgate.admin.cli.rules;
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.base.ClusterCommand;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.Prompt;
@@ -93,13 +94,25 @@ abstract class RulesChangeCommand extends ClusterCommand {
         return risks;
     }
 
+    /** Also returns the expiry of stored metrics. That is the purpose of many rules, so scripts need not confirm it. */
+    static List<String> describeRisksForPrompt(ApplyRulesReply preview, String text) {
+        List<String> risks = describeRisks(preview, text);
+        for (ApplyRulesReply.Effect effect : preview.getEffectsList()) {
+            if (effect.getKind().matches("expires|loses_series") && effect.getGroups() > 0) {
+                risks.add("expire " + (effect.getKind().equals("expires") ? "" : "series of ")
+                        + CliMessages.formatGroupCount(effect.getGroups()) + " immediately");
+            }
+        }
+        return risks;
+    }
+
     /** Prints the rules diff and its effects to stderr, and asks the user whether to apply the change. */
     final boolean confirmChange(Prompt prompt, String file, ApplyRulesReply preview, String text) throws IOException {
         printMessage(formatDiff(preview, file, text) + "\n");
         err().print(OutputFormat.TABLE.write(RulesEffects.addTo(new Report(), preview, limit), false));
         err().println();
         printWarnings(preview);
-        List<String> risks = describeRisks(preview, text);
+        List<String> risks = describeRisksForPrompt(preview, text);
         return prompt.confirm(
                 risks.isEmpty() ? "Apply these rules?" : "These rules " + String.join(" and ", risks) + ". Apply them?",
                 false);

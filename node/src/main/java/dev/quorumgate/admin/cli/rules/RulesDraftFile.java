@@ -43,10 +43,14 @@ final class RulesDraftFile implements AutoCloseable {
                 .orElse(Files.isExecutable(Path.of("/usr/bin/editor")) ? "editor" : "vi");
         isEditorRunning = true;
         // As in Git, the variable is a shell command, such as "code --wait".
-        ProcessBuilder process = new ProcessBuilder("sh", "-c", editor + " \"$@\"", "sh", path());
+        ProcessBuilder process = new ProcessBuilder("sh", "-c", "trap : INT; " + editor + " \"$@\"", "sh", path());
         // The launcher turns translations off with this prefix, but the editor should use the operator's language.
         process.environment().computeIfPresent("LANGUAGE", (name, languages) -> languages.replaceFirst("^C:", ""));
-        int exitCode = process.inheritIO().start().waitFor();
+        IgnoredInterrupt ignoredInterrupt = new IgnoredInterrupt();
+        int exitCode;
+        try (ignoredInterrupt) {
+            exitCode = process.inheritIO().start().waitFor();
+        }
         isEditorRunning = false;
         if (exitCode == COMMAND_NOT_FOUND) {
             throw new CliException(
@@ -77,8 +81,8 @@ final class RulesDraftFile implements AutoCloseable {
     public synchronized void close() {
         // The editor can outlive the signal that terminates this process, and save the file later.
         if (!isClosed && (isEditorRunning || !deleteIfUnchanged())) {
-            printer.accept("your edits are saved in " + file
-                    + "\nto continue, run 'rules edit' again, and copy them from that file");
+            printer.accept((isEditorRunning ? "the editor is still open; only what it writes is" : "your edits are")
+                    + " saved in " + file + "\nto continue, run 'rules edit' again, and copy them from that file");
         }
         isClosed = true;
     }

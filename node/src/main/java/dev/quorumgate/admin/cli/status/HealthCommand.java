@@ -1,6 +1,7 @@
 package dev.quorumgate.admin.cli.status;
 
 import dev.quorumgate.admin.cli.base.CliException;
+import dev.quorumgate.admin.cli.base.ClusterIdCheck;
 import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
@@ -45,23 +46,34 @@ public final class HealthCommand extends OnlineCommand {
 
     @Override
     protected ExitCode run(Endpoints endpoints) throws InterruptedException {
+        try (ClusterIdCheck clusterIds = endpoints.startClusterIdCheck()) {
+            return awaitHealth(endpoints, clusterIds);
+        }
+    }
+
+    private ExitCode awaitHealth(Endpoints endpoints, ClusterIdCheck clusterIds) throws InterruptedException {
         long deadline = System.nanoTime() + wait.orElse(Duration.ZERO).toNanos();
         while (true) {
             boolean isLastAttempt = System.nanoTime() - deadline >= 0;
-            try {
-                HealthReply reply = endpoints.stub(timeout()).health(HealthRequest.getDefaultInstance());
-                ExitCode code = toExitCode(reply);
-                if (isLastAttempt || code == ExitCode.DONE) {
-                    printHealth(reply, code);
-                    return code;
-                }
-            } catch (CliException | StatusRuntimeException e) {
-                if (isLastAttempt) {
-                    throw e;
-                }
-                endpoints.resetConnection();
+            Optional<HealthReply> reply = fetchHealth(endpoints, isLastAttempt);
+            if (reply.isPresent() && (isLastAttempt || toExitCode(reply.get()) == ExitCode.DONE)) {
+                clusterIds.requireOneCluster();
+                printHealth(reply.get(), toExitCode(reply.get()));
+                return toExitCode(reply.get());
             }
             TimeUnit.MILLISECONDS.sleep(RETRY_DELAY_MILLIS);
+        }
+    }
+
+    private Optional<HealthReply> fetchHealth(Endpoints endpoints, boolean isLastAttempt) {
+        try {
+            return Optional.of(endpoints.stub(timeout()).health(HealthRequest.getDefaultInstance()));
+        } catch (CliException | StatusRuntimeException e) {
+            if (isLastAttempt) {
+                throw e;
+            }
+            endpoints.resetConnection();
+            return Optional.empty();
         }
     }
 

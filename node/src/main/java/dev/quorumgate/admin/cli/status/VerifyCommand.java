@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.cli.status;
 
+import dev.quorumgate.admin.cli.base.ClusterIdCheck;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineCommand;
@@ -29,15 +30,19 @@ public final class VerifyCommand extends OnlineCommand {
     private int differencesMax;
 
     @Override
-    protected ExitCode run(Endpoints endpoints) {
+    protected ExitCode run(Endpoints endpoints) throws InterruptedException {
         if (differencesMax < 1) {
             throw usageError("--differences: expected a number of at least 1, got " + differencesMax);
         }
-        VerifyReply reply = endpoints
-                .stub()
-                .verify(VerifyRequest.newBuilder()
-                        .setDifferencesMax(differencesMax)
-                        .build());
+        VerifyReply reply;
+        try (ClusterIdCheck clusterIds = endpoints.startClusterIdCheck()) {
+            reply = endpoints
+                    .stub()
+                    .verify(VerifyRequest.newBuilder()
+                            .setDifferencesMax(differencesMax)
+                            .build());
+            clusterIds.requireOneCluster();
+        }
         printReport(buildReport(reply));
         if (!reply.getEqual() && reply.getDifferencesCount() > 0) {
             printMessage("replace the member that differs from the majority: quorumgate member replace");

@@ -2,6 +2,7 @@ package dev.quorumgate.admin.cli.tls;
 
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.common.tls.CertificateChain;
 import dev.quorumgate.common.tls.PemFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,6 +39,14 @@ record SubjectDirectory(String name, Path path) {
 
     X509Certificate readCertificate() throws IOException {
         return PemFiles.readCertificates(pemFiles().certificate()).get(0);
+    }
+
+    /** Returns the intermediate certificates on the path to one of the given CAs. */
+    List<X509Certificate> readIntermediates(List<X509Certificate> caCerts) throws IOException {
+        List<X509Certificate> chain = CertificateChain.of(
+                        PemFiles.readCertificates(pemFiles().certificate()), caCerts)
+                .certificates();
+        return chain.subList(1, chain.size());
     }
 
     /**

@@ -3,10 +3,12 @@ package dev.quorumgate.admin.cli.tls;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.common.tls.PemFiles;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -23,7 +25,9 @@ public final class TlsListCommand extends TlsCommand {
         CertificateAuthority.requireExistsIn(directory());
         CertificateTable table = new CertificateTable();
         boolean caNeedsRenewal = false;
-        for (X509Certificate ca : PemFiles.readCertificates(directory().resolve(PemFiles.CA_CERTS))) {
+        List<X509Certificate> caCerts = PemFiles.readCertificates(directory().resolve(PemFiles.CA_CERTS));
+        List<Path> expiringChains = new ArrayList<>();
+        for (X509Certificate ca : caCerts) {
             table.add(directory(), ca, classifyExpiry(ca));
             caNeedsRenewal |= classifyExpiry(ca) != CertificateStatus.VALID;
         }
@@ -33,8 +37,18 @@ public final class TlsListCommand extends TlsCommand {
             X509Certificate certificate = subject.readCertificate();
             table.add(subject.path(), certificate, classifyExpiry(certificate));
             needsRenewal |= classifyExpiry(certificate) != CertificateStatus.VALID;
+            for (X509Certificate intermediate : subject.readIntermediates(caCerts)) {
+                table.add(subject.path(), intermediate, classifyExpiry(intermediate));
+                if (classifyExpiry(intermediate) != CertificateStatus.VALID) {
+                    expiringChains.add(subject.path());
+                }
+            }
         }
         printReport(table.report());
+        expiringChains.stream()
+                .distinct()
+                .forEach(path ->
+                        printMessage("next: get a new intermediate certificate for '" + path + "' from your CA"));
         if (needsRenewal) {
             String arguments = caNeedsRenewal ? "renew --authority" : "renew";
             printMessage(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.admin.cli.Cli;
 import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.common.tls.DatedCertificate;
 import dev.quorumgate.common.tls.PeerTrustManager;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.common.tls.ReloadingTls;
@@ -193,6 +194,16 @@ class TlsCommandsTest {
         directory = directory.resolve("ca.crt");
         assertThat(runTls(ExitCode.NOT_FOUND, "node", "host1")).contains("quorumgate tls init");
         assertThat(runTls(ExitCode.FAILED, "init")).contains("is not a directory");
+    }
+
+    @Test
+    void listShowsExpiringIntermediate() throws Exception {
+        DatedCertificate root = DatedCertificate.createRoot("root");
+        DatedCertificate intermediate = root.issue("intermediate", 3);
+        directory = Files.createDirectory(temp.resolve("external"));
+        root.writePemFiles(directory, intermediate.issue("leaf", 300), intermediate);
+
+        assertThat(runTls(ExitCode.DONE, "list")).contains("expiring", "get a new intermediate certificate");
     }
 
     private PemFiles pemFiles(String name) {
