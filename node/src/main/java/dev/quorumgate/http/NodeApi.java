@@ -51,6 +51,7 @@ import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.state.select.InvalidParameterException;
 import io.javalin.config.JavalinConfig;
 import io.javalin.config.RoutesConfig;
+import io.javalin.http.Handler;
 import io.javalin.http.MethodNotAllowedResponse;
 import io.javalin.router.EndpointNotFound;
 import java.io.IOException;
@@ -95,7 +96,10 @@ public final class NodeApi {
                 node.reader(),
                 node.readMemory(),
                 new ResponseLimiter(
-                        ServerLimits.API_READS_MAX, ResponseLimiter.DEFAULT_LAG_MAX, "query API responses"));
+                        ServerLimits.API_READS_MAX,
+                        ServerLimits.API_READS_WAITING_MAX,
+                        ResponseLimiter.DEFAULT_LAG_MAX,
+                        "query API responses"));
         this.membership = new MembershipHeaders(node.nodeName(), node.cluster());
         this.authenticator = new RequestAuthenticator(webConfig::state, node.metrics());
     }
@@ -216,7 +220,11 @@ public final class NodeApi {
         ApiV1Routes api = new ApiV1Routes(reads, node.info());
 
         routes.get("/api/v1/metrics", api::serveMetrics, HandlerLabel.of("api/v1/metrics"));
-        routes.get("/api/v1/status", api::serveStatus, HandlerLabel.of("api/v1/status"), ADMIN);
+        Handler status = ctx -> {
+            membership.addIdentityHeaders(ctx);
+            api.serveStatus(ctx);
+        };
+        routes.get("/api/v1/status", status, HandlerLabel.of("api/v1/status"), ADMIN);
         routes.options("/api/v1/status", api::handlePreflight, HandlerLabel.of("api/v1/options"), ADMIN);
         routes.options("/api/v1/*", api::handlePreflight, HandlerLabel.of("api/v1/options"));
     }

@@ -8,7 +8,9 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.util.NanoTime;
 
 /**
@@ -26,9 +28,11 @@ public final class ResponseLimiter {
     private static final int CHUNK_BYTES = 64 << 10;
 
     private final int concurrencyMax;
+    private final int waitingMax;
     private final Duration lagMax;
     private final String responseKind;
     private final Set<Slot> activeSlots = new LinkedHashSet<>();
+    private int waiting;
 
     /**
      * Creates a limiter for one kind of response.
@@ -37,6 +41,12 @@ public final class ResponseLimiter {
      * @param responseKind a plural noun for error messages, such as "scrapes"
      */
     public ResponseLimiter(int concurrencyMax, Duration lagMax, String responseKind) {
+        this(concurrencyMax, 0, lagMax, responseKind);
+    }
+
+    /** Creates a limiter in which up to {@code waitingMax} requests wait for a slot, for at most {@code lagMax}. */
+    public ResponseLimiter(int concurrencyMax, int waitingMax, Duration lagMax, String responseKind) {
+        this.waitingMax = waitingMax;
         this.concurrencyMax = concurrencyMax;
         this.lagMax = lagMax;
         this.responseKind = responseKind;
@@ -48,19 +58,42 @@ public final class ResponseLimiter {
      * @throws RequestException with status 503 if no slot is available
      */
     public synchronized Slot acquire(Context ctx) {
+        if (activeSlots.size() == concurrencyMax
+                && waiting < waitingMax
+                && findLagging().isEmpty()) {
+            awaitFreeSlot();
+        }
         if (activeSlots.size() == concurrencyMax) {
-            Slot slowest = activeSlots.stream()
-                    .filter(slot -> slot.isSending && slot.lagNanos() > lagMax.toNanos())
-                    .max(Comparator.comparing(Slot::lagNanos))
+            findLagging()
                     .orElseThrow(() -> new RequestException(
                             RefusalReason.UNAVAILABLE,
                             "this node is already sending " + concurrencyMax + " other " + responseKind
-                                    + "; try again soon"));
-            slowest.abort();
+                                    + "; try again soon"))
+                    .abort();
         }
         Slot slot = new Slot(ctx);
         activeSlots.add(slot);
         return slot;
+    }
+
+    private Optional<Slot> findLagging() {
+        return activeSlots.stream()
+                .filter(slot -> slot.isSending && slot.lagNanos() > lagMax.toNanos())
+                .max(Comparator.comparing(Slot::lagNanos));
+    }
+
+    private synchronized void awaitFreeSlot() {
+        long deadline = NanoTime.now() + lagMax.toNanos();
+        waiting++;
+        try {
+            while (activeSlots.size() == concurrencyMax && NanoTime.until(deadline) > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, NanoTime.until(deadline));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            waiting--;
+        }
     }
 
     /**
@@ -135,6 +168,7 @@ public final class ResponseLimiter {
         public void close() {
             synchronized (ResponseLimiter.this) {
                 activeSlots.remove(this);
+                ResponseLimiter.this.notifyAll();
             }
         }
     }

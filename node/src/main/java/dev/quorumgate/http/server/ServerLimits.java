@@ -30,6 +30,9 @@ public record ServerLimits(
     /** The maximum number of concurrent query API responses, each of which may be as large as a scrape. */
     public static final int API_READS_MAX = 10;
 
+    /** The number of further query API requests that wait briefly for their turn. Each occupies a thread. */
+    public static final int API_READS_WAITING_MAX = 40;
+
     /** The maximum number of web UI pages rendered concurrently. */
     public static final int PAGES_MAX = 8;
 

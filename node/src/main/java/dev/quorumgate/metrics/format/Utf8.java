@@ -22,6 +22,17 @@ public final class Utf8 {
         return new String(bytes, from, to - from, StandardCharsets.UTF_8);
     }
 
+    /** Replaces each malformed byte in a range with a question mark, which keeps the length. */
+    public static void replaceMalformed(byte[] bytes, int from, int to) {
+        for (int offset = from; offset < to; ) {
+            int codePoint = codePointAt(bytes, offset, to);
+            if (codePoint < 0) {
+                bytes[offset] = '?';
+            }
+            offset += codePoint < 0 ? 1 : encodedLength(codePoint);
+        }
+    }
+
     /** Returns the code point at an offset, or -1 if its encoding is malformed or extends beyond {@code to}. */
     static int codePointAt(byte[] bytes, int offset, int to) {
         int leadByte = bytes[offset];

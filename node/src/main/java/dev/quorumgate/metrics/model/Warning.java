@@ -23,7 +23,7 @@ public record Warning(Kind kind, String subject) {
         FORKED(
                 "a forked process has inherited this value, so it counts from the last one of its parent; create the MeterProvider after the fork, or flush before it and send deltas"),
         FELL(
-                "the cumulative value has fallen, so counts may be missing. If processes share an id, as after a fork, create the MeterProvider in each of them, or send deltas"),
+                "the cumulative value has fallen, so counts may be missing. If the counter resets within its process, send a new start time or deltas, or name it in the rule key levels. If processes share an id, as after a fork, create the MeterProvider in each of them"),
         UNKNOWN_START(
                 "the start of this value is unknown, so only its further gains count; send a startTimeUnixNano before the timeUnixNano"),
         FORGOTTEN(
@@ -34,7 +34,7 @@ public record Warning(Kind kind, String subject) {
                 "another group has this name as a summary, so only _count and _sum are kept; rename the metric, or turn the percentiles off there and delete that summary"),
         NO_SUM("a sum is missing or not finite, so _sum lacks these observations; record only finite numbers"),
         SAME_SERIES(
-                "several points become one series, which has only one value; give the instruments different names or attributes"),
+                "several points become one series, which has only one value; give the instruments different names or attributes, and to add them up without an attribute, use the rule key drop_labels instead of deleting it in the Collector"),
         LEVEL_FELL(
                 "this metric is a level, and it has fallen; if several hosts send it, add host.name to resource_labels, and to add it up, set the rule key levels without it"),
         TOO_MANY_LEVELS(
@@ -50,7 +50,9 @@ public record Warning(Kind kind, String subject) {
         NO_QUANTILES(
                 "an OTLP sender has made this name a histogram, so only _count and _sum of this summary are kept; rename one of the two, or delete the metric from all groups if that sender is gone"),
         UNKNOWN_RUN(
-                "this process has no unique id, so last_run treats 2.5 minutes without an export as the end of a run; give each process its own service.instance.id, such as a UUID");
+                "this process has no unique id, so last_run treats 2.5 minutes without an export as the end of a run; give each process its own service.instance.id, such as a UUID"),
+        INCOMPLETE_SUM(
+                "the cluster had no room to remember the values of other processes, so this gauge's sums are too low; raise --otlp.sender-memory, or sum fewer series");
 
         private final String message;
 

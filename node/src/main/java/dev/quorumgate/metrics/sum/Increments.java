@@ -16,6 +16,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,6 +126,26 @@ public final class Increments {
         }
         new Increments(aggregation, work).chargeModeLookup(family.name());
         return Increment.of(family, aggregation).mode();
+    }
+
+    /**
+     * Returns whether pushes add up a family, because it is an untyped part of a histogram or summary.
+     *
+     * @param group looks up the other families of its group by name
+     */
+    public static boolean isUntypedPart(
+            MetricFamily family, Aggregation aggregation, Function<String, Optional<MetricFamily>> group) {
+        if (family.type() != MetricType.UNTYPED) {
+            return false;
+        }
+        List<MetricFamily> parts = UntypedDistribution.findPartNames(family.name()).stream()
+                .flatMap(name -> name.equals(family.name()) ? Stream.of(family) : group.apply(name).stream())
+                .toList();
+        return UntypedDistribution.findAll(parts).stream()
+                .anyMatch(distribution -> distribution.isHistogramOrSummary()
+                        && distribution.families().stream()
+                                .noneMatch(
+                                        part -> Increment.of(part, aggregation).isGaugeByRule()));
     }
 
     private void chargeModeLookup(String name) {

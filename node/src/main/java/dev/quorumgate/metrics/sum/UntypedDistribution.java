@@ -59,6 +59,15 @@ final class UntypedDistribution {
         return byName.values();
     }
 
+    /** Returns the names of all families that may form a distribution with the named one, including itself. */
+    static List<String> findPartNames(String partName) {
+        return SUFFIXES.stream()
+                .filter(partName::endsWith)
+                .map(suffix -> partName.substring(0, partName.length() - suffix.length()))
+                .flatMap(base -> SUFFIXES.stream().map(base::concat))
+                .toList();
+    }
+
     String name() {
         return name;
     }

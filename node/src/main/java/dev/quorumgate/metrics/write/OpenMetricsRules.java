@@ -94,7 +94,8 @@ public final class OpenMetricsRules {
      * Scrapers would otherwise reject the whole response.
      */
     public static boolean isValidUnit(String name, MetricType type, String unit) {
-        return TextDialect.openMetricsFamilyName(name, type).endsWith("_" + unit);
+        boolean isOnlySuffix = type == MetricType.COUNTER && name.equals(TOTAL);
+        return !isOnlySuffix && TextDialect.openMetricsFamilyName(name, type).endsWith("_" + unit);
     }
 
     /**

@@ -18,7 +18,7 @@ import java.util.Optional;
  * timestamps, which would be additional series, are omitted.
  *
  * <p>In OpenMetrics, {@code le} and {@code quantile} are written as {@code 1.0}. Counters and buckets include
- * exemplars, unless an exemplar is too long or has a label name that needs quotes.
+ * exemplars, unless an exemplar is too long, contains NUL or has a label name that needs quotes.
  *
  * <p>Source: the scrapes of Pushgateway 1.11; OpenMetrics 1.0.
  */
@@ -132,7 +132,9 @@ public enum TextDialect {
         for (LabelPair label : exemplar.getLabelList()) {
             length += label.getName().length()
                     + label.getValue().codePointCount(0, label.getValue().length());
-            if (!NameRules.LEGACY.isValidLabelName(label.getName())) {
+            // Prometheus accepts NUL in the label values of a series, but not of an exemplar.
+            if (!NameRules.LEGACY.isValidLabelName(label.getName())
+                    || label.getValue().indexOf(0) >= 0) {
                 return false;
             }
         }

@@ -31,7 +31,7 @@ public final class ExportCommands {
     private final PushPolicy rules;
     private final PushCommands validator;
     private final List<List<Command.Points>> chunks = new ArrayList<>();
-    private final Set<List<?>> seenGaugePoints = new HashSet<>();
+    private final Set<Object> seenPoints = new HashSet<>();
     private final List<Warning> warnings = new ArrayList<>();
     private RefusedPoints refused = RefusedPoints.NONE;
 
@@ -88,10 +88,7 @@ public final class ExportCommands {
                 PushedMetric labelled = validator.labelAndValidate(
                         singlePoint,
                         ReservedNameRewriter.renameReservedLabels(point.metric(), singlePoint.type(), key));
-                if (family.temporality() == ExportedFamily.Temporality.CURRENT
-                        && warnings.isEmpty()
-                        && !seenGaugePoints.add(List.<Object>of(
-                                name, labelled.labels(), point.key().timeNanos()))) {
+                if (warnings.isEmpty() && isDuplicate(family, labelled, point.key())) {
                     warnings.add(new Warning(Warning.Kind.SAME_SERIES, name));
                 }
                 validator
@@ -105,6 +102,16 @@ public final class ExportCommands {
         }
         valid.sort(Comparator.comparing(ExportedFamily.Point::metric, PushedMetric.EXPOSITION_ORDER));
         return valid;
+    }
+
+    /** Returns whether an earlier point hides this one. Deltas are all added, so they hide nothing. */
+    private boolean isDuplicate(ExportedFamily family, PushedMetric labelled, DataPointKey pointKey) {
+        return switch (family.temporality()) {
+            case CURRENT ->
+                !seenPoints.add(List.<Object>of(family.metadata().name(), labelled.labels(), pointKey.timeNanos()));
+            case CUMULATIVE -> !seenPoints.add(pointKey);
+            default -> false;
+        };
     }
 
     private void addToChunks(ExportedFamily family, List<ExportedFamily.Point> sorted) {

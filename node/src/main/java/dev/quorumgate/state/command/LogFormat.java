@@ -56,7 +56,10 @@ public final class LogFormat {
     /** Adds the {@code sum_recent} gauge mode. */
     public static final int RECENT_SUMS = 11;
 
-    /** Corrects run counters, and keeps a ping's other settings if its run labels are not permitted. */
+    /**
+     * Corrects run counters and the undo of untyped summaries, and warns of incomplete gauge sums. Allows patterns with
+     * many consecutive repetitions, and keeps a ping's other settings if its run labels are not permitted.
+     */
     public static final int CORRECTED_COUNTS = 12;
 
     /** The highest format that the oldest compatible version reads. */

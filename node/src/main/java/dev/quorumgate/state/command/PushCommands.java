@@ -2,6 +2,7 @@ package dev.quorumgate.state.command;
 
 import dev.quorumgate.common.text.CodePointOrder;
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -208,6 +209,8 @@ public final class PushCommands {
                 addError(family, labels, "has two or more labels with the same name: " + name);
             } else if (name.startsWith("__")) {
                 addError(family, labels, "has a label with an invalid name: " + name);
+            } else if (name.indexOf(0) >= 0) {
+                addError(family, labels, "has NUL in a label name, which Prometheus cannot scrape");
             } else if (name.equals(SUMMARY_LABEL) && family.type() == MetricType.SUMMARY) {
                 addError(family, labels, "must not have an explicit \"quantile\" label");
             } else if (name.equals(HISTOGRAM_LABEL) && family.type().hasBuckets()) {
@@ -233,6 +236,10 @@ public final class PushCommands {
             if (CodePointOrder.compare(other.name(), name) < 0) {
                 errors.add(() -> NameClashes.formatCollision(name, family.type(), other.name(), other.type()));
             }
+        }
+        if (name.indexOf(0) >= 0) {
+            errors.add(() ->
+                    "metric family " + GoQuote.quote(name) + " has NUL in its name, which Prometheus cannot scrape");
         }
         if (ReservedFamilies.hasReservedPrefix(name)) {
             errors.add(() -> "metric family " + name + " is reserved: names that begin with " + ReservedFamilies.PREFIX

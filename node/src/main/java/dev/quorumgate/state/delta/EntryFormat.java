@@ -361,6 +361,19 @@ public final class EntryFormat {
         return number >= LogFormat.CORRECTED_COUNTS;
     }
 
+    /** Returns whether a gauge sum that has lost contributions to eviction causes a warning. */
+    public boolean warnsOfIncompleteSums() {
+        return number >= LogFormat.CORRECTED_COUNTS;
+    }
+
+    /**
+     * Returns whether restoring adds up the untyped parts of a summary or histogram, as a push does. Older entries keep
+     * the newer value.
+     */
+    public boolean restoresUntypedDistributions() {
+        return number >= LogFormat.CORRECTED_COUNTS;
+    }
+
     /** Returns the value of {@link StateView#storedFormat} after the entry is applied. */
     public int storedFormat() {
         return number >= LogFormat.FITTING_KEYS ? number : 0;

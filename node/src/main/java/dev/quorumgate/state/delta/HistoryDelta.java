@@ -99,7 +99,7 @@ public final class HistoryDelta {
         return senders.evictOne(timeNanos, format.supportsProcessTracking());
     }
 
-    TableQuota quota() {
+    public TableQuota quota() {
         return quota;
     }
 

@@ -7,11 +7,13 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.Warning;
+import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.Increments;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.entry.EntryContext;
+import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.GroupFamily;
 import java.util.Arrays;
@@ -22,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Writes the last-value metrics of one OTLP export: its gauges, and the metrics that a rule lists under {@code levels}.
  *
  * @param key the key of the group that holds the totals
+ * @param senderBytesMax the export's size limit for the sender table
  */
 record GaugeWriter(
         EntryContext entry,
@@ -31,7 +34,8 @@ record GaugeWriter(
         GaugeRun run,
         ProcessPoints points,
         RunValues runValues,
-        ExportedTotals totals) {
+        ExportedTotals totals,
+        long senderBytesMax) {
 
     /** The work units for looking up how a gauge was last written. Part of the log format. */
     private static final long LOOKUP_STEPS = 5;
@@ -137,6 +141,11 @@ record GaugeWriter(
             totals.warnings()
                     .accept(new Warning(Warning.Kind.AMBIGUOUS, latest.family().name()));
         }
+        if (entry.format().warnsOfIncompleteSums() && hasLostContributions(stored, latest.family())) {
+            totals.warnings()
+                    .accept(new Warning(
+                            Warning.Kind.INCOMPLETE_SUM, latest.family().name()));
+        }
         MetricFamily sums = new GaugeSums(tables, entry, mode, totals.warnings())
                 .updateSums(
                         run.owner(),
@@ -144,6 +153,30 @@ record GaugeWriter(
                         latest,
                         totals.aggregation());
         return totals.add(stored, sums, GaugeMode.LAST, Increment.Origin.LEVEL);
+    }
+
+    /**
+     * Returns whether the contributions to one of the sent sums were evicted. A restore or a new rule also leaves values
+     * without contributions, so this requires a sender table that is at least half full.
+     */
+    private boolean hasLostContributions(@Nullable GroupFamily stored, MetricFamily sent) throws NotAddableException {
+        Senders senders = entry.history().senders();
+        if (stored == null
+                || senders.bytes()
+                        < Math.min(senderBytesMax, entry.history().quota().senderBytes()) / 2) {
+            return false;
+        }
+        entry.workMeter().spendExempt(EntryWorkLimiter.Kind.SENDERS, LOOKUP_STEPS * sent.metricCount(), 0);
+        for (MetricCursor sum = totals.findStoredSeries(stored, sent)
+                        .asFamily(stored.metadata())
+                        .cursor();
+                sum.nextMetric(); ) {
+            if (!ProcessTables.hasContributions(senders, sent.name(), sum.labels())
+                    && CumulativeToDelta.decodeValue(sum.value()).getGauge().getValue() != 0) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**

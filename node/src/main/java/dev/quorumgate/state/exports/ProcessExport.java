@@ -73,7 +73,8 @@ final class ProcessExport implements ExportAggregator {
             run = tables.advanceGaugeRun(key, match, hasGauges);
             senders.commitOrDiscard(true); // a rejected metric must not roll this back
         }
-        this.gaugeWriter = new GaugeWriter(entry, key, tables, match, run, points, runValues, totals);
+        this.gaugeWriter =
+                new GaugeWriter(entry, key, tables, match, run, points, runValues, totals, export.senderBytesMax());
     }
 
     private void warn(Warning warning) {

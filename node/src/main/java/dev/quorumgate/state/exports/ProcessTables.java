@@ -238,6 +238,10 @@ final class ProcessTables {
                 .map(contributions -> GaugeContribution.decode(contributions, null));
     }
 
+    static boolean hasContributions(Senders senderTable, String name, List<Label> labels) {
+        return senderTable.byId().get(Label.hashSeries(name, labels)) != null;
+    }
+
     void putContributions(String name, List<Label> labels, List<GaugeContribution> contributions, boolean withRuns) {
         SendersDelta.MutableRow row = senders.openMetadataRow(Label.hashSeries(name, labels), 0);
         row.put(VALUE, GaugeContribution.encode(contributions));

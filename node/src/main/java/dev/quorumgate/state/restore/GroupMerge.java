@@ -262,6 +262,10 @@ final class GroupMerge {
                 ? new ExportedGauges(entry.history().senders())
                         .resolveMergeMode(group.key(), current.family(), ruleIncrement.mode())
                 : ruleIncrement.mode();
+        if (entry.format().restoresUntypedDistributions()
+                && Increments.isUntypedPart(family, aggregation, name -> findFamily(group, name))) {
+            mode = GaugeMode.SUM;
+        }
         if (mode.removesMissingSeries() && ruleIncrement.replacesAllSeries(current.family())) {
             mergeUnaggregatedFamily(group, saved);
             return;
@@ -299,6 +303,12 @@ final class GroupMerge {
         if (result.changed().metricCount() > 0) {
             overwriteSeries(current, series, result.changed(), saved.pushedAtNanos());
         }
+    }
+
+    private Optional<MetricFamily> findFamily(Group current, String name) {
+        return Optional.ofNullable(current.families().get(name))
+                .or(() -> Optional.ofNullable(savedGroup.families().get(name)))
+                .map(GroupFamily::family);
     }
 
     /**

@@ -8,7 +8,6 @@ import dev.quorumgate.metrics.model.Label;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.MatchResult;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,16 +26,6 @@ public final class LabelMatcher {
      * every instruction for each character.
      */
     static final int PROGRAM_SIZE_MAX = 1000;
-
-    /**
-     * Maximum length of a pattern with all counted repetitions written out. Without a limit, {@code
-     * ((a{1000}){1000}){1000}} would take all memory before its size is known. The limit is high enough for a pattern
-     * that matches UUIDs.
-     */
-    private static final long EXPANDED_LENGTH_MAX = 500_000;
-
-    private static final java.util.regex.Pattern COUNT =
-            java.util.regex.Pattern.compile("\\{(\\d{1,4})(?:,(\\d{0,4}))?}");
 
     private static final java.util.regex.Pattern IGNORES_CASE = java.util.regex.Pattern.compile("\\(\\?[imsU-]*i");
 
@@ -180,7 +169,7 @@ public final class LabelMatcher {
             throw new InvalidSelectorException("the pattern for label '" + name + "' has " + value.length()
                     + " characters; at most " + PATTERN_LENGTH_MAX + " are possible");
         }
-        if (expandedLength(value) > EXPANDED_LENGTH_MAX) {
+        if (!PatternExpansion.isWithinLimit(value)) {
             throw patternTooLargeError(name);
         }
         if (IGNORES_CASE.matcher(value).find() && BEYOND_ASCII.matcher(value).find()) {
@@ -207,22 +196,5 @@ public final class LabelMatcher {
         return new InvalidSelectorException("the pattern for label '" + name
                 + "' would take too long to match: it is too large when its repetitions are written out; make their"
                 + " counts smaller");
-    }
-
-    /**
-     * Returns an upper bound for the pattern's length with all counted repetitions expanded, capped just above the
-     * limit.
-     */
-    private static long expandedLength(String pattern) {
-        return COUNT.matcher(pattern)
-                .results()
-                .mapToLong(LabelMatcher::maxRepeatCount)
-                .reduce(pattern.length(), (length, count) -> Math.min(length * count, EXPANDED_LENGTH_MAX + 1));
-    }
-
-    private static long maxRepeatCount(MatchResult repetition) {
-        String to = repetition.group(2);
-        long from = Long.parseLong(repetition.group(1));
-        return Math.max(1, to == null || to.isEmpty() ? from : Math.max(from, Long.parseLong(to)));
     }
 }

@@ -191,7 +191,9 @@ public final class CommandCodec {
                         .reduce(LogFormat.LIMITS, Math::max);
             case WIPE -> LogFormat.LIMITS;
             case DELETE_MATCHING ->
-                command.getDeleteMatching().hasStepsMax() ? LogFormat.MATCHING_LIMIT : LogFormat.LIMITS;
+                Math.max(
+                        SelectorCodec.formatOf(command.getDeleteMatching().getMatchersList().stream()),
+                        command.getDeleteMatching().hasStepsMax() ? LogFormat.MATCHING_LIMIT : LogFormat.LIMITS);
             case DELETE_GROUPS ->
                 command.getDeleteGroups().getPurposeValue() == 0 ? LogFormat.HISTORY : LogFormat.CHECKS;
             case RESTORE -> LogFormat.HISTORY;

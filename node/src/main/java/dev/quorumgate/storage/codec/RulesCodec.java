@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Converts the rules document and job settings to and from protobuf messages. */
 public final class RulesCodec {
@@ -114,6 +115,17 @@ public final class RulesCodec {
 
     /** Returns the lowest log format that supports every setting in the rules. */
     static int formatOf(dev.quorumgate.proto.log.Rules encoded) {
+        Stream<dev.quorumgate.proto.log.LabelMatcher> matchers = Stream.of(
+                        encoded.getRulesList().stream().flatMap(rule -> rule.getMatchersList().stream()),
+                        encoded.getRulesList().stream()
+                                .flatMap(rule -> rule.getFailedWhen().getConditionsList().stream())
+                                .flatMap(condition -> condition.getMatchersList().stream()),
+                        encoded.getAccessList().stream().flatMap(grant -> grant.getMatchersList().stream()))
+                .flatMap(each -> each);
+        return Math.max(SelectorCodec.formatOf(matchers), formatOfSettings(encoded));
+    }
+
+    private static int formatOfSettings(dev.quorumgate.proto.log.Rules encoded) {
         if (usesGaugeMode(encoded, GaugeMode.SUM_RECENT)) {
             return LogFormat.RECENT_SUMS;
         }

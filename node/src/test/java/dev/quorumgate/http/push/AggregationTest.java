@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.SharedServer;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.StoreLimits;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +66,19 @@ class AggregationTest extends SharedServer {
         assertThat(refused.status()).isEqualTo(400);
         assertThat(refused.text()).contains(reason);
         assertThat(scrapeTotals()).isEqualTo(before);
+    }
+
+    @Test
+    void undoAddsPartsOfUntypedSummaryButNotLoneCount() throws IOException {
+        push("m{quantile=\"0.5\"} 1;m_sum 40;m_count 20;file_count 9");
+        server.delete(GROUP);
+        push("m{quantile=\"0.5\"} 2;m_sum 10;m_count 5;file_count 3");
+
+        server.log
+                .append(new Command.Restore(List.of(GroupingKey.ofJob("functions")), true, StoreLimits.UNLIMITED))
+                .join();
+
+        assertThat(scrapeTotals()).isEqualTo("file_count 3;m{quantile=\"0.5\"} 2;m_count 25;m_sum 50");
     }
 
     @Test

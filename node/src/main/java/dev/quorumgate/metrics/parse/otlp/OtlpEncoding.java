@@ -3,7 +3,6 @@ package dev.quorumgate.metrics.parse.otlp;
 import com.google.protobuf.Message;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
-import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +39,8 @@ public enum OtlpEncoding {
      * @throws MalformedPushException if the body cannot be decoded or has too many resources
      */
     public List<ExportedResource> parseRequest(InputStream body) throws MalformedPushException {
-        ExportMetricsServiceRequest request = this == JSON ? OtlpJson.parseRequest(body) : parseProtobuf(body);
+        ExportMetricsServiceRequest request =
+                this == JSON ? OtlpJson.parseRequest(body) : OtlpProtobuf.parseRequest(body);
         if (request.getResourceMetricsCount() > RESOURCES_MAX) {
             throw new MalformedPushException(
                     "the export has " + request.getResourceMetricsCount() + " resources, and the limit is "
@@ -51,16 +51,6 @@ public enum OtlpEncoding {
                 .map(ResourceReader::read)
                 .filter(resource -> resource.pointCount() > 0)
                 .toList());
-    }
-
-    private static ExportMetricsServiceRequest parseProtobuf(InputStream body) throws MalformedPushException {
-        try {
-            return ExportMetricsServiceRequest.parseFrom(body);
-        } catch (IOException e) {
-            throw new MalformedPushException(
-                    "the body is not an ExportMetricsServiceRequest in protobuf: " + e.getMessage(),
-                    "JSON needs Content-Type: application/json, and a compressed body needs Content-Encoding: gzip");
-        }
     }
 
     /** Encodes an export response or an error status. */

@@ -97,9 +97,9 @@ final class HistogramMessageValidator {
             case POSITIVE_DELTA_PACKED -> positive.readDeltas(reader);
             case POSITIVE_COUNT -> positive.addCount(reader.readDouble());
             case POSITIVE_COUNT_PACKED -> positive.readCounts(reader);
-            case CREATED_TIMESTAMP -> reader.skipMessage();
+            case CREATED_TIMESTAMP -> reader.skipMessage(StoredMessage.TIMESTAMP);
             case EXEMPLAR -> labelReader.checkExemplar();
-            default -> reader.skipField(tag);
+            default -> reader.skipField(tag, StoredMessage.HISTOGRAM);
         }
     }
 
@@ -112,7 +112,7 @@ final class HistogramMessageValidator {
                 case BUCKET_UPPER_BOUND -> bound = reader.readDouble();
                 case BUCKET_COUNT_FLOAT -> cumulativeCount = reader.readDouble();
                 case BUCKET_EXEMPLAR -> labelReader.checkExemplar();
-                default -> reader.skipField(tag);
+                default -> reader.skipField(tag, StoredMessage.BUCKET);
             }
         }
         reader.leaveDelimited(outerEnd);

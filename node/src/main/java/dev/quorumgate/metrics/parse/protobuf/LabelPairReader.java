@@ -31,7 +31,7 @@ final class LabelPairReader {
             switch (tag) {
                 case NAME -> name = readString("invalid label name ");
                 case VALUE -> value = readString("invalid label value ");
-                default -> reader.skipField(tag);
+                default -> reader.skipField(tag, StoredMessage.LABEL_PAIR);
             }
         }
         reader.leaveDelimited(outerEnd);
@@ -44,8 +44,8 @@ final class LabelPairReader {
         for (int tag = reader.nextTag(); tag != 0; tag = reader.nextTag()) {
             switch (tag) {
                 case EXEMPLAR_LABEL -> read();
-                case EXEMPLAR_TIMESTAMP -> reader.skipMessage();
-                default -> reader.skipField(tag);
+                case EXEMPLAR_TIMESTAMP -> reader.skipMessage(StoredMessage.TIMESTAMP);
+                default -> reader.skipField(tag, StoredMessage.EXEMPLAR);
             }
         }
         reader.leaveDelimited(outerEnd);

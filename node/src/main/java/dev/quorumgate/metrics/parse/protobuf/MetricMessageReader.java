@@ -62,12 +62,10 @@ public final class MetricMessageReader {
         for (int fieldStart = copiedUpTo, tag = reader.nextTag();
                 tag != 0;
                 fieldStart = reader.position(), tag = reader.nextTag()) {
-            if (tag == LABEL) {
+            readField(tag);
+            if (tag == LABEL || tag == TIMESTAMP) { // neither is part of the stored value
                 valueBuffer.write(body, copiedUpTo, fieldStart - copiedUpTo);
-                readLabel();
                 copiedUpTo = reader.position();
-            } else {
-                readField(tag);
             }
         }
         byte[] bytes = copyValueBytes(copiedUpTo, reader.position());
@@ -90,9 +88,10 @@ public final class MetricMessageReader {
 
     private void readField(int tag) throws WireFormatException, MalformedPushException {
         switch (tag) {
+            case LABEL -> readLabel();
             case GAUGE -> {
                 recordValueType(MetricType.GAUGE);
-                reader.skipMessage();
+                reader.skipMessage(StoredMessage.VALUE);
             }
             case COUNTER -> {
                 recordValueType(MetricType.COUNTER);
@@ -104,14 +103,14 @@ public final class MetricMessageReader {
             }
             case UNTYPED -> {
                 recordValueType(MetricType.UNTYPED);
-                reader.skipMessage();
+                reader.skipMessage(StoredMessage.VALUE);
             }
             case HISTOGRAM -> {
                 recordValueType(MetricType.HISTOGRAM);
                 recordFirstError(new HistogramMessageValidator(reader, labelReader).validate());
             }
             case TIMESTAMP -> timestamp = Optional.of(Long.toString(reader.readVarint()));
-            default -> reader.skipField(tag);
+            default -> reader.skipField(tag, StoredMessage.METRIC);
         }
     }
 
@@ -120,8 +119,8 @@ public final class MetricMessageReader {
         for (int tag = reader.nextTag(); tag != 0; tag = reader.nextTag()) {
             switch (tag) {
                 case COUNTER_EXEMPLAR -> labelReader.checkExemplar();
-                case COUNTER_CREATED_TIMESTAMP -> reader.skipMessage();
-                default -> reader.skipField(tag);
+                case COUNTER_CREATED_TIMESTAMP -> reader.skipMessage(StoredMessage.TIMESTAMP);
+                default -> reader.skipField(tag, StoredMessage.COUNTER);
             }
         }
         reader.leaveDelimited(outerEnd);
@@ -144,7 +143,7 @@ public final class MetricMessageReader {
     }
 
     /**
-     * Returns the metric's encoded fields without its labels: the bytes buffered so far, followed by the body range
+     * Returns the metric's encoded fields without its labels and timestamp: the bytes buffered so far, followed by the body range
      * from {@code from} to {@code to}.
      */
     private byte[] copyValueBytes(int from, int to) {

@@ -40,7 +40,7 @@ final class NativeBucketValidator {
             switch (tag) {
                 case SPAN_OFFSET -> offset = reader.readSigned32();
                 case SPAN_LENGTH -> length = reader.readVarint() & 0xFFFF_FFFFL;
-                default -> reader.skipField(tag);
+                default -> reader.skipField(tag, StoredMessage.SPAN);
             }
         }
         reader.leaveDelimited(outerEnd);

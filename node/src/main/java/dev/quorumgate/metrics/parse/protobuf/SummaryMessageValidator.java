@@ -28,8 +28,8 @@ final class SummaryMessageValidator {
         for (int tag = reader.nextTag(); tag != 0; tag = reader.nextTag()) {
             switch (tag) {
                 case QUANTILE -> readQuantile();
-                case CREATED_TIMESTAMP -> reader.skipMessage();
-                default -> reader.skipField(tag);
+                case CREATED_TIMESTAMP -> reader.skipMessage(StoredMessage.TIMESTAMP);
+                default -> reader.skipField(tag, StoredMessage.SUMMARY);
             }
         }
         reader.leaveDelimited(outerEnd);
@@ -43,7 +43,7 @@ final class SummaryMessageValidator {
             if (tag == QUANTILE_QUANTILE) {
                 quantile = reader.readDouble();
             } else {
-                reader.skipField(tag);
+                reader.skipField(tag, StoredMessage.QUANTILE);
             }
         }
         reader.leaveDelimited(outerEnd);

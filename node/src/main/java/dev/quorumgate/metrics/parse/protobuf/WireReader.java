@@ -92,11 +92,19 @@ public final class WireReader {
         }
     }
 
+    /** Skips a field of a stored message, after checking its wire type. */
+    void skipField(int tag, StoredMessage message) throws WireFormatException {
+        if (!message.allows(tag)) {
+            throw new WireFormatException();
+        }
+        skipField(tag);
+    }
+
     /** Skips a nested message field by field, to verify that it is well-formed. */
-    void skipMessage() throws WireFormatException {
+    void skipMessage(StoredMessage message) throws WireFormatException {
         int outerEnd = enterDelimited();
         for (int tag = nextTag(); tag != 0; tag = nextTag()) {
-            skipField(tag);
+            skipField(tag, message);
         }
         leaveDelimited(outerEnd);
     }
