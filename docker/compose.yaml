@@ -21,6 +21,8 @@ x-node: &node
     # For commands in these containers.
     QUORUMGATE_ENDPOINTS: quorumgate-1:9192,quorumgate-2:9192,quorumgate-3:9192
     QUORUMGATE_OTLP_GRPC_LISTEN_ADDRESS: ":4317"
+    # From the directory "rules". If only the file were mounted, the nodes would miss an editor that replaces it.
+    QUORUMGATE_RULES_FILE: /etc/quorumgate/rules/rules.yml
     # Only the balancer, because clients on the host come from another address in its network.
     QUORUMGATE_WEB_TRUSTED_PROXIES: &balancer-address 10.91.91.2
   networks: [gateway]
@@ -38,15 +40,15 @@ services:
       context: ..
       dockerfile: docker/Dockerfile
     command: [serve, --cluster.node-id=n1]
-    volumes: ["n1:/data"]
+    volumes: ["n1:/data", "./rules:/etc/quorumgate/rules:ro"]
   quorumgate-2:
     <<: *node
     command: [serve, --cluster.node-id=n2]
-    volumes: ["n2:/data"]
+    volumes: ["n2:/data", "./rules:/etc/quorumgate/rules:ro"]
   quorumgate-3:
     <<: *node
     command: [serve, --cluster.node-id=n3]
-    volumes: ["n3:/data"]
+    volumes: ["n3:/data", "./rules:/etc/quorumgate/rules:ro"]
 
   balancer:
     image: docker.io/library/haproxy:3.2

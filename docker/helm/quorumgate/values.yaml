@@ -85,6 +85,14 @@ serviceLabels: {}
 extraArgs: []
 extraVars: []
 
+# The rules for TTL, limits, schedules, aggregation and access, as the text of a rules file: "rules: |" followed by the indented
+# file, or --set-file rules=rules.yml. A change restarts no pod. If empty, change the rules with "quorumgate rules edit".
+rules: ""
+# An existing ConfigMap with the rules file, instead of "rules".
+rulesConfigMap:
+  name: ""
+  key: rules.yml
+
 # Basic auth. Set basicAuthUsers: {NAME: PASSWORD}, or existingSecret: {name: NAME} for a Secret with the key web-config.yaml.
 webConfiguration: {}
 

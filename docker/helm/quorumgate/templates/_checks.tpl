@@ -69,7 +69,7 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
 {{- if hasKey $flags "metric.timetolive" }}
   {{- $time := get $flags "metric.timetolive" | default "0" }}
   {{- if regexMatch "[1-9]" $time }}
-    extraArgs: a rule replaces --metric.timetolive. Remove the flag, and run this after the installation: echo "rules: [{match: '{}', expire_after: {{ $time }}, keep_push_time: 0s}]" | kubectl exec -i -n {{ include "quorumgate.namespace" . }} {{ include "quorumgate.name" . }}-0 -- quorumgate rules apply -
+    extraArgs: a rule replaces --metric.timetolive. Remove the flag, and set this value, which the chart passes as --rules.file: rules: "rules: [{match: '{}', expire_after: {{ $time }}, keep_push_time: 0s}]"
   {{- else }}
     extraArgs: remove --metric.timetolive; groups do not expire unless a rule has expire_after
   {{- end }}

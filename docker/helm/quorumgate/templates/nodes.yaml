@@ -4,6 +4,10 @@
 {{- $data := include "quorumgate.dataVolume" . }}
 {{- $takeover := include "quorumgate.takeover" . | fromJson }}
 {{- $backup := .Values.backup | default dict }}
+{{- $rules := (.Values.rulesConfigMap).name }}
+{{- if and $rules .Values.rules }}{{ fail "set either rules or rulesConfigMap.name" }}{{ end }}
+{{- $rulesKey := (and $rules .Values.rulesConfigMap.key) | default "rules.yml" }}
+{{- if .Values.rules }}{{ $rules = printf "%s-rules" $name }}{{ end }}
 {{- /* The values may have their own volume for /tmp, or one with that name. */}}
 {{- $tmp := "tmp" }}
 {{- range .Values.extraVolumes }}{{ if eq .name "tmp" }}{{ $tmp = "quorumgate-tmp" }}{{ end }}{{ end }}
@@ -28,6 +32,18 @@ data:
   {{- end }}
   # For commands: kubectl exec {{ $name }}-0 -- quorumgate status
   QUORUMGATE_ENDPOINTS: {{ include "quorumgate.endpoints" . }}
+{{- with .Values.rules }}
+---
+# The nodes reload this file, so a change restarts none of them.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  {{- include "quorumgate.metadata" (list $ "-rules") | nindent 2 }}
+  labels:
+    {{- include "quorumgate.objectLabels" (list $) | nindent 4 }}
+data:
+  rules.yml: {{ toJson . }}
+{{- end }}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -137,6 +153,9 @@ spec:
             {{- if $web }}
             - {name: QUORUMGATE_WEB_CONFIG_FILE, value: /etc/quorumgate/web/web-config.yaml}
             {{- end }}
+            {{- if $rules }}
+            - {name: QUORUMGATE_RULES_FILE, value: {{ print "/etc/quorumgate/rules/" $rulesKey | quote }}}
+            {{- end }}
             {{- if $backup.existingClaim }}
             - {name: QUORUMGATE_BACKUP_PATH, value: /backups}
             - {name: QUORUMGATE_BACKUP_INTERVAL, value: {{ $backup.interval | default "6h" | quote }}}
@@ -230,6 +249,9 @@ spec:
             {{- if $web }}
             - {name: web, mountPath: /etc/quorumgate/web}
             {{- end }}
+            {{- if $rules }}
+            - {name: quorumgate-rules, mountPath: /etc/quorumgate/rules}
+            {{- end }}
             {{- if .Values.clusterTls.secretName }}
             - {name: cluster-tls, mountPath: /etc/quorumgate/cluster-tls}
             {{- end }}
@@ -249,6 +271,10 @@ spec:
         {{- end }}
         {{- if $web }}
         - {name: web, secret: {secretName: {{ $web }}}}
+        {{- end }}
+        {{- with $rules }}
+        # Optional, so that a deleted ConfigMap does not keep the pods of a running cluster from restarting.
+        - {name: quorumgate-rules, configMap: {name: {{ quote . }}, optional: true}}
         {{- end }}
         {{- with .Values.clusterTls.secretName }}
         - {name: cluster-tls, secret: {secretName: {{ . }}}}

@@ -14,9 +14,9 @@
 @if(next.expectation().isPresent())
 <div><dt>Grace period</dt><dd>${next.formatGracePeriod()}, ${next.describeGraceSource()}${next.describeGraceExtension()}</dd></div>
 @if(next.hasRegularSchedule())
-<div><dt>Due</dt><dd>@template.local(time = next.dueTime().expectedAt())</dd></div>
+<div><dt>Due</dt><dd>@template.local(time = next.dueTime().expectedAt()) <span class="muted" data-zone></span></dd></div>
 @endif
-<div><dt>Overdue after</dt><dd>@template.local(time = next.dueTime().overdueAt())</dd></div>
+<div><dt>Overdue after</dt><dd>@template.local(time = next.dueTime().overdueAt()) <span class="muted" data-zone></span></dd></div>
 @endif
 </dl>
 @if(subject.check().pingSettings().isPresent())

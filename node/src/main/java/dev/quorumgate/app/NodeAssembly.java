@@ -6,9 +6,10 @@ import dev.quorumgate.app.bootstrap.BootstrapRestore;
 import dev.quorumgate.app.bootstrap.ClusterBootstrap;
 import dev.quorumgate.app.bootstrap.DataDirectoryCheck;
 import dev.quorumgate.app.bootstrap.InitialCatchUp;
+import dev.quorumgate.app.bootstrap.InitialRules;
 import dev.quorumgate.app.bootstrap.MembershipCheckingReader;
 import dev.quorumgate.app.bootstrap.PushgatewayTakeover;
-import dev.quorumgate.app.bootstrap.TakeoverGate;
+import dev.quorumgate.app.bootstrap.StartupGate;
 import dev.quorumgate.app.lifecycle.Closer;
 import dev.quorumgate.app.lifecycle.GracefulDrain;
 import dev.quorumgate.app.lifecycle.HeapSizer;
@@ -30,6 +31,7 @@ import dev.quorumgate.app.wiring.NodeBackups;
 import dev.quorumgate.app.wiring.NodeHealthState;
 import dev.quorumgate.app.wiring.NodeReporter;
 import dev.quorumgate.app.wiring.NodeTls;
+import dev.quorumgate.app.wiring.RulesFileSync;
 import dev.quorumgate.app.wiring.ScheduledBackups;
 import dev.quorumgate.cluster.alarms.DiskSpaceMonitor;
 import dev.quorumgate.cluster.alarms.HeapUsage;
@@ -60,6 +62,7 @@ import dev.quorumgate.gateway.push.PushMonitor;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.push.PushSettings;
 import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.LastBackup;
@@ -124,6 +127,7 @@ final class NodeAssembly implements Closeable {
     private final Closer components = new Closer();
 
     private final RefusalLog refusals = new RefusalLog();
+    private final Optional<RulesFile> rulesFile;
     private volatile @Nullable DataDirectory dataDirectory;
     private volatile String webUrl = "";
 
@@ -136,10 +140,11 @@ final class NodeAssembly implements Closeable {
             Optional<NodeTls> tls,
             DataDirectory.Identity identity,
             NodeIdentity nodeIdentity,
-            Optional<PushgatewayTakeover> takeover) {}
+            Optional<PushgatewayTakeover> takeover,
+            boolean awaitsRules) {}
 
     /**
-     * The Raft node and its connections to other members. During a Pushgateway takeover, {@code gate} delays requests
+     * The Raft node and its connections to other members. At a first start, {@code gate} may delay requests
      * to {@code reader} and {@code commands}.
      */
     private record Replication(
@@ -149,7 +154,8 @@ final class NodeAssembly implements Closeable {
             BootstrapHandshake handshake,
             ClusterBootstrap bootstrap,
             NodeAlarms alarms,
-            TakeoverGate gate,
+            Optional<RulesFileSync> rulesSync,
+            StartupGate gate,
             StateReader reader,
             CommandLog commands) {}
 
@@ -157,6 +163,7 @@ final class NodeAssembly implements Closeable {
     private record Servers(
             HttpServer http,
             NodeAdmin admin,
+            AdminEndpoint adminEndpoint,
             WarmUp warmUp,
             RuleMetrics ruleMetrics,
             Optional<ScheduledBackups> schedule) {}
@@ -172,6 +179,7 @@ final class NodeAssembly implements Closeable {
         this.shutdownHook = shutdownHook;
         this.healthState = new NodeHealthState(config, heap, Clock.systemUTC());
         this.pushSettings = PushSettings.of(config.push(), config.limits(), config.otlp());
+        this.rulesFile = config.rulesFile().map(RulesFile::new);
     }
 
     /**
@@ -212,6 +220,10 @@ final class NodeAssembly implements Closeable {
         dataDirectory = directory;
         BootstrapRestore.cleanUpInterruptedRestore(config, directory);
         DiskSpaceMonitor.requireFreeSpace(config.storage(), config.storageReserveBytes());
+        boolean awaitsRules = InitialRules.prepare(rulesFile, directory);
+        rulesFile.ifPresent(file -> components
+                .register("rules file", new SingleThreadExecutor("rules-file"))
+                .schedulePeriodically(RulesFileSync.PERIOD_MILLIS, () -> file.poll(System.nanoTime())));
         BootstrapRestore.runIfSingleNode(config, directory);
         Optional<PushgatewayTakeover> takeover = PushgatewayTakeover.findPending(config);
         if (takeover.isPresent()) {
@@ -220,7 +232,7 @@ final class NodeAssembly implements Closeable {
         }
         DataDirectory.Identity identity = DataDirectoryCheck.loadOrCreateIdentity(directory, config.cluster());
         directory.recordCommandLine(new ServeCommandLine(config.displayFlags().explicitFlags()));
-        return new Storage(webConfig, tls, identity, new NodeIdentity(directory, identity), takeover);
+        return new Storage(webConfig, tls, identity, new NodeIdentity(directory, identity), takeover, awaitsRules);
     }
 
     /** Creates the Raft node and starts its monitors. Raft itself starts in {@link #joinCluster}. */
@@ -243,27 +255,29 @@ final class NodeAssembly implements Closeable {
         supervisor.setFaultListener(new ExitNotice(node, client)::send);
         supervisor.setExitCleanup(node::closeStore);
 
+        Optional<RulesFileSync> rulesSync = rulesFile.map(file -> new RulesFileSync(file, node.id(), System::nanoTime));
         NodeAlarms.MonitoredFiles files = new NodeAlarms.MonitoredFiles(
-                () -> tls.flatMap(NodeTls::certificateProblem).or(webConfig::reloadError),
+                () -> tls.flatMap(NodeTls::certificateProblem)
+                        .or(webConfig::reloadError)
+                        .map(problem -> "correct this before the node restarts: " + problem)
+                        .or(() -> rulesSync.flatMap(RulesFileSync::findProblem)),
                 () -> tls.map(NodeTls::memberCertificateExpiry));
         Closer monitors = components.register("alarms", new Closer());
         NodeAlarms alarms =
                 new NodeAlarms(config, healthState, node, client, files, supervisor, shutdownHook, monitors);
 
-        TakeoverGate gate = new TakeoverGate(this::notReadyReason);
+        StartupGate gate = new StartupGate(this::notReadyReason);
         StateReader checkingReader = new MembershipCheckingReader(node, node.foreignMembership());
-        StateReader reader = storage.takeover().isEmpty()
-                ? checkingReader
-                : gate.wrap(checkingReader, config.scrape().timeout());
-        CommandLog commands = storage.takeover().isEmpty()
-                ? node.commandLog()
-                : gate.wrap(node.commandLog(), config.push().timeout());
+        boolean isGated = storage.takeover().isPresent() || storage.awaitsRules();
+        StateReader reader = isGated ? gate.wrap(checkingReader, config.scrape().timeout()) : checkingReader;
+        CommandLog commands =
+                isGated ? gate.wrap(node.commandLog(), config.push().timeout()) : node.commandLog();
         supervisor
                 .readiness()
                 .setReadinessCheck(() -> node.foreignMembership()
                         .rejectionReason()
                         .or(() -> node.fencingState().fencingReason()));
-        return new Replication(node, channels, client, handshake, bootstrap, alarms, gate, reader, commands);
+        return new Replication(node, channels, client, handshake, bootstrap, alarms, rulesSync, gate, reader, commands);
     }
 
     /**
@@ -323,7 +337,7 @@ final class NodeAssembly implements Closeable {
         WarmUp warmUp = new WarmUp(services, JavaRuntime.ofThisProcess());
         warmUp.onNodeStarting();
         components.register("leadership", () -> node.transferLeadershipOnShutdown(admin::recentReports));
-        return new Servers(http, admin, warmUp, ruleMetrics, schedule);
+        return new Servers(http, admin, adminEndpoint, warmUp, ruleMetrics, schedule);
     }
 
     /**
@@ -353,8 +367,22 @@ final class NodeAssembly implements Closeable {
             takeover.get().run(node, node.commandLog(), this::reportWaiting);
             supervisor.readiness().setTakingOver(false);
             takeover.get().awaitOtherMembers(servers.admin()::collectReports, this::reportWaitingForOperator);
-            replication.gate().open();
         }
+        // After the takeover, so that no limit rejects the migrated groups.
+        if (replication.rulesSync().isPresent()) {
+            RulesFileSync sync = replication.rulesSync().get();
+            RulesFileSync.Cluster cluster = new RulesFileSync.Cluster(
+                    node,
+                    servers.admin()::collectReports,
+                    servers.adminEndpoint().newRulesApplier(node, new CommandAppender(node.commandLog())));
+            components
+                    .register("rules sync", new SingleThreadExecutor("rules-sync"))
+                    .schedulePeriodically(RulesFileSync.PERIOD_MILLIS, () -> sync.run(cluster));
+            if (storage.awaitsRules()) {
+                InitialRules.await(sync, storage.nodeIdentity(), this::reportWaitingForOperator);
+            }
+        }
+        replication.gate().open();
     }
 
     /** Starts the background work that needs the replicated state. */
@@ -482,6 +510,7 @@ final class NodeAssembly implements Closeable {
                 replication.alarms(),
                 refusals,
                 () -> webUrl,
+                rulesFile,
                 Clock.systemUTC(),
                 startedAt);
         return new NodeAdmin(

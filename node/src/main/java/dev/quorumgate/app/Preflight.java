@@ -2,6 +2,7 @@ package dev.quorumgate.app;
 
 import dev.quorumgate.app.bootstrap.BootstrapRestore;
 import dev.quorumgate.app.bootstrap.DataDirectoryCheck;
+import dev.quorumgate.app.bootstrap.InitialRules;
 import dev.quorumgate.app.bootstrap.PushgatewayTakeover;
 import dev.quorumgate.app.wiring.BindCheck;
 import dev.quorumgate.app.wiring.HeapFlagsCheck;
@@ -10,6 +11,7 @@ import dev.quorumgate.cluster.alarms.DiskSpaceMonitor;
 import dev.quorumgate.cluster.recovery.DataIntegrityCheck;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.storage.directory.DataDirectory;
@@ -70,6 +72,9 @@ final class Preflight {
     static Result check(NodeConfig config, Scope scope) {
         Preflight preflight = new Preflight(config);
         preflight.checkConfigFiles();
+        if (scope == Scope.CONFIG) {
+            preflight.checkRulesFile(/* isRequired= */ true);
+        }
         preflight.checkAddressOverlaps();
         preflight.runCheck(() -> HeapFlagsCheck.requireEntryBufferFits(config.push()));
         if (scope != Scope.CONFIG) {
@@ -140,6 +145,16 @@ final class Preflight {
             }
         });
         runCheck(() -> NodeTls.open(config.cluster()).ifPresent(NodeTls::close));
+    }
+
+    private void checkRulesFile(boolean isRequired) {
+        try {
+            if (config.rulesFile().isPresent()) {
+                new RulesFile(config.rulesFile().get()).requireValid();
+            }
+        } catch (IOException e) {
+            String.valueOf(e.getMessage()).lines().forEach((isRequired ? problems : warnings)::add);
+        }
     }
 
     private void checkPermissions() {
@@ -223,9 +238,11 @@ final class Preflight {
             BootstrapRestore.requireBackupFile(config.restoreFrom().get());
         }
         if (existing.isEmpty()) {
+            checkRulesFile(/* isRequired= */ true);
             BootstrapRestore.requireNoInterruptedRestore(config);
         } else {
             try (DataDirectory directory = existing.get()) {
+                checkRulesFile(InitialRules.isPending(config.storage(), directory.readIdentity()));
                 if (!BootstrapRestore.hasData(directory)) {
                     BootstrapRestore.requireNoInterruptedRestore(config);
                 }

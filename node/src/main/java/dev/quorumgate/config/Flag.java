@@ -53,6 +53,10 @@ enum Flag {
             "--persistence.interval=5m",
             "Ignored; accepted for Pushgateway compatibility. Every push is written to disk before it is"
                     + " acknowledged."),
+    RULES_FILE(
+            "--rules.file=",
+            "YAML file with the rules for TTL, limits, schedules, aggregation and access. The cluster uses the"
+                    + " file that a majority of its voters have, and reloads it when it changes."),
     STORAGE_PATH(
             "--storage.path=./data",
             "Data directory. With --persistence.file=FILE, the default is FILE.quorumgate, unless ./data"

@@ -27,6 +27,7 @@ public record NodeConfig(
         Web web,
         Path storage,
         Optional<Path> pushgatewayFile,
+        Optional<Path> rulesFile,
         long storageReserveBytes,
         long trashBytes,
         Optional<Backups> backups,

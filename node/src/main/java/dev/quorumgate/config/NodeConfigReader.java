@@ -108,6 +108,7 @@ public final class NodeConfigReader {
                 web,
                 storage,
                 pushgatewayFile,
+                readOptionalPath(Flag.RULES_FILE),
                 readByteSize(Flag.STORAGE_RESERVE, 16 << 20, 1L << 50),
                 readByteSize(Flag.STORAGE_TRASH_SIZE, 0, 1L << 40),
                 readBackupConfig(),

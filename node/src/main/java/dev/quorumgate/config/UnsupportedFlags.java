@@ -27,7 +27,7 @@ final class UnsupportedFlags {
             return "groups do not expire unless a rule sets expire_after; remove the flag";
         }
         return "a rule replaces this flag: {match: '{}', expire_after: " + (ttl.isPresent() ? timeToLive : "TIME")
-                + ", keep_push_time: 0s}. Remove the flag, and start the node."
-                + " Then add the rule to the 'rules:' list with: quorumgate rules edit";
+                + ", keep_push_time: 0s}. Remove the flag, put that rule in the 'rules:' list of a YAML file,"
+                + " and pass the file with --rules.file";
     }
 }

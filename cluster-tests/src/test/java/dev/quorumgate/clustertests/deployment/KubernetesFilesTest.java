@@ -90,6 +90,42 @@ class KubernetesFilesTest {
     }
 
     @Test
+    void changedRulesRestartNoPod() throws Exception {
+        Manifest before = Manifest.parse(Chart.template("rules: 'rules: []'").output());
+        Manifest after = Manifest.parse(Chart.template("rules: \"# all\\nrules: [{match: '{}', aggregate: true}]\"")
+                .output());
+
+        after.validate();
+        assertThat(after.workload("quorumgate")).isEqualTo(before.workload("quorumgate"));
+        assertThat(after.workload("quorumgate").toString())
+                .contains("/etc/quorumgate/rules/rules.yml", "\"name\":\"quorumgate-rules\",\"optional\"");
+        assertThat(after.objects())
+                .filteredOn(object ->
+                        objectAt(object, "metadata").get("name").getAsString().equals("quorumgate-rules"))
+                .singleElement()
+                .extracting(object -> objectAt(object, "data").get("rules.yml").getAsString())
+                .isEqualTo("# all\nrules: [{match: '{}', aggregate: true}]");
+    }
+
+    @Test
+    void mountsExistingRulesConfigMap() throws Exception {
+        String rendered = Chart.template("rulesConfigMap: {name: mine, key: gateway.yaml}")
+                .output();
+
+        assertThat(Manifest.parse(rendered).workload("quorumgate").toString())
+                .contains("/etc/quorumgate/rules/gateway.yaml", "\"configMap\":{\"name\":\"mine\"");
+    }
+
+    @Test
+    void balancerAvoidsKubernetesNodesThatCannotRunIt() throws Exception {
+        JsonObject balancer = Manifest.parse(Files.readString(MANIFEST)).workload("quorumgate-balancer");
+
+        assertThat(objectAt(balancer, "spec", "template", "spec", "affinity", "nodeAffinity")
+                        .toString())
+                .contains("\"NotIn\",\"values\":[\"windows\"]", "\"NotIn\",\"values\":[\"fargate\"]");
+    }
+
+    @Test
     void standardLabelsAppearOnlyInObjectMetadata() throws Exception {
         String rendered = Chart.template("""
                 balancer: {kind: Deployment}

@@ -193,7 +193,7 @@ class UpgradeTest {
     @ValueSource(strings = {OLDEST_SUPPORTED, FIRST_WITH_RULES})
     void rollingUpgradeFailsNoPush(String revision, TestRun run) throws Exception {
         Program older = OlderBuild.of(revision);
-        ComposedCluster compose = ComposedCluster.create(run, older, Map.of());
+        ComposedCluster compose = ComposedCluster.create(run, older, Map.of("QUORUMGATE_RULES_FILE", ""));
         compose.startNodes();
         TestCluster cluster = compose.cluster();
         Gateway balancer = compose.startHaProxy();

@@ -1,6 +1,7 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.base.BoundedRpcExecutor;
+import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.CallForwarder;
 import dev.quorumgate.admin.service.base.GrpcErrors;
 import dev.quorumgate.admin.service.base.OperatorIdentity;
@@ -12,8 +13,10 @@ import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.common.grpc.DefaultDeadlineInterceptor;
 import dev.quorumgate.common.grpc.ForwardingHeader;
 import dev.quorumgate.common.grpc.RpcChannels;
+import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.push.PushService;
+import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.telemetry.RefusalCounts;
 import dev.quorumgate.metrics.format.NameRules;
@@ -89,6 +92,7 @@ import java.util.function.Supplier;
 /** Implements the gRPC admin service by delegating each RPC to a handler class, such as {@link GroupCalls}. */
 public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase implements Closeable {
     private static final Duration LONG_RPC_TIMEOUT = Duration.ofHours(1);
+    private static final Duration RULES_FILE_TIMEOUT = Duration.ofMinutes(2);
 
     private final ScheduledExecutorService deadlineTimer = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "admin-deadlines");
@@ -148,7 +152,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         trash = new TrashCalls(reader, deletions);
         jobs = new JobCalls(admin, reader, deletions);
         diagnostics = new DiagnoseCalls(admin, forwarder, reader, hostDiagnostics);
-        rules = new RulesCalls(reader, appender, diagnostics);
+        rules = new RulesCalls(admin, reader, appender, diagnostics);
         pushes = new PushCalls(pushService);
         top = new TopCalls(admin, reader, new RefusedPushRanking(admin, forwarder, refusals));
         backups = new BackupCalls(backupSource);
@@ -169,6 +173,22 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
                 new DefaultDeadlineInterceptor(timeoutOverrides, deadlineTimer),
                 new OperatorIdentity(),
                 new ForwardingHeader(() -> admin.self().id().toString()));
+    }
+
+    /** Applies a rules document like {@code rules apply --yes --if-version}, and returns its warnings. */
+    public interface RulesApplier {
+        List<String> apply(String text, long version, Actor actor) throws Exception;
+    }
+
+    /** Returns an applier for {@code --rules.file}. It has its own log access, because that of clients waits for it. */
+    public RulesApplier newRulesApplier(StateReader reader, CommandAppender appender) {
+        RulesCalls calls = new RulesCalls(admin, reader, appender, diagnostics);
+        return (text, version, actor) -> calls.apply(
+                        ApplyRulesRequest.newBuilder().setText(text).build(),
+                        OptionalLong.of(version),
+                        Client.forOperator(actor),
+                        CallDeadline.after(RULES_FILE_TIMEOUT))
+                .getWarningsList();
     }
 
     @Override

@@ -2,10 +2,13 @@ package dev.quorumgate.admin.service;
 
 import dev.quorumgate.admin.service.DiagnoseCalls.MemberAuthConfigs;
 import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.admin.service.base.MemberPoll;
 import dev.quorumgate.admin.service.base.OperatorIdentity;
 import dev.quorumgate.cluster.log.StateReader;
+import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.rules.AccessUserCheck;
 import dev.quorumgate.gateway.rules.IneffectiveSettings;
@@ -47,11 +50,13 @@ final class RulesCalls {
     private static final DateTimeFormatter LOCAL_TIME =
             DateTimeFormatter.ofPattern("EEE uuuu-MM-dd HH:mm xxx", Locale.ENGLISH);
 
+    private final ClusterAdmin admin;
     private final StateReader reader;
     private final CommandAppender appender;
     private final DiagnoseCalls diagnostics;
 
-    RulesCalls(StateReader reader, CommandAppender appender, DiagnoseCalls diagnostics) {
+    RulesCalls(ClusterAdmin admin, StateReader reader, CommandAppender appender, DiagnoseCalls diagnostics) {
+        this.admin = admin;
         this.reader = reader;
         this.appender = appender;
         this.diagnostics = diagnostics;
@@ -62,10 +67,33 @@ final class RulesCalls {
         return GetRulesReply.newBuilder()
                 .setText(rules.document().text())
                 .setVersion(rules.version())
+                .setFile(findGoverningFile(deadline).orElse(""))
                 .build();
     }
 
     ApplyRulesReply apply(ApplyRulesRequest request, OptionalLong expectedVersion, CallDeadline deadline)
+            throws Exception {
+        Optional<String> file = request.getDryRun() ? Optional.empty() : findGoverningFile(deadline);
+        if (file.isPresent()) {
+            throw new UnsafeOperationException(
+                    "nothing was changed, because the rules come from --rules.file",
+                    Optional.empty(),
+                    "edit " + file.get() + " on every member; 'rules diff' previews a change",
+                    false);
+        }
+        return apply(request, expectedVersion, OperatorIdentity.currentClient(), deadline);
+    }
+
+    private Optional<String> findGoverningFile(CallDeadline deadline) {
+        return MemberPoll.collectReports(
+                        admin,
+                        0,
+                        deadline.remainingAtMost(MemberPoll.TIMEOUT.multipliedBy(2))
+                                .dividedBy(2))
+                .governingRulesFile();
+    }
+
+    ApplyRulesReply apply(ApplyRulesRequest request, OptionalLong expectedVersion, Client client, CallDeadline deadline)
             throws Exception {
         ApplyRulesReply.Builder reply = ApplyRulesReply.newBuilder();
         Rules rules;
@@ -95,8 +123,7 @@ final class RulesCalls {
                         .withDescription("checking the rules took too long, and nothing was changed; raise --timeout")
                         .asRuntimeException();
             }
-            if (deadline.await(appender.append(OperatorIdentity.currentClient(), change))
-                    instanceof Outcome.RulesOutdated) {
+            if (deadline.await(appender.append(client, change)) instanceof Outcome.RulesOutdated) {
                 throw versionConflictError(change);
             }
         }

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>The file is read twice, one group at a time. The first pass detects corruption before anything is stored.
  *   <li>An interrupted takeover is repeated at the next startup ({@code TakeoverMarkerFile}).
- *   <li>{@code TakeoverGate} holds pushes and scrapes during the takeover, because clients do not check readiness.
+ *   <li>{@code StartupGate} holds pushes and scrapes during the takeover, because clients do not check readiness.
  * </ul>
  */
 public final class PushgatewayTakeover {

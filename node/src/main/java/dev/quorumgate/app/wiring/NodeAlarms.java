@@ -68,7 +68,7 @@ public final class NodeAlarms implements PeerNotifications {
     private final LeaderControlLoop controlLoop;
 
     /**
-     * Supplies the status of the certificate files and the web configuration file to the monitors.
+     * Supplies the status of the certificate, web configuration and rules files to the monitors.
      *
      * @param problem the reason why the files on disk cannot be loaded, or empty if they are valid
      * @param certificateExpiry the expiry time of the node-to-node certificate, or empty without TLS
@@ -162,15 +162,15 @@ public final class NodeAlarms implements PeerNotifications {
 
     /**
      * Raises an alarm while a certificate or configuration file is invalid. The node keeps using the previously loaded
-     * files, so the error would otherwise go unnoticed until the next startup fails.
+     * files, so the error would otherwise go unnoticed.
      */
     private void checkConfigFiles() {
-        Optional<String> problem = fileProblem.get();
-        if (problem.isPresent()) {
-            registry.raise(Alarm.Kind.BAD_CONFIG, nodeName, "correct this before the node restarts: " + problem.get());
-        } else {
-            registry.clear(Alarm.Kind.BAD_CONFIG, nodeName);
-        }
+        raiseOrClear(Alarm.Kind.BAD_CONFIG, fileProblem.get());
+    }
+
+    private void raiseOrClear(Alarm.Kind kind, Optional<String> problem) {
+        problem.ifPresentOrElse(
+                message -> registry.raise(kind, nodeName, message), () -> registry.clear(kind, nodeName));
     }
 
     @Override
@@ -215,16 +215,12 @@ public final class NodeAlarms implements PeerNotifications {
 
     /** Raises an alarm while the snapshot is damaged, which would make the next startup fail. */
     private void checkSnapshot() {
-        Optional<String> damage = node.unrepairedSnapshotDamage();
-        if (damage.isPresent()) {
-            registry.raise(
-                    Alarm.Kind.CORRUPT,
-                    nodeName,
-                    damage.get() + "; do not restart this node. Check the disk and its free space: the node retries the"
-                            + " repair");
-        } else {
-            registry.clear(Alarm.Kind.CORRUPT, nodeName);
-        }
+        raiseOrClear(
+                Alarm.Kind.CORRUPT,
+                node.unrepairedSnapshotDamage()
+                        .map(
+                                damage -> damage
+                                        + "; do not restart this node. Check the disk and its free space: the node retries the repair"));
     }
 
     /** Returns whether an alarm's cause is resolved, and if so clears the alarm, except in a dry run. */

@@ -10,6 +10,7 @@ import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.model.StopPermission;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.reports.MemberStatus;
+import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.proto.admin.MemberAddress;
@@ -35,6 +36,7 @@ public final class NodeReporter {
     private final NodeAlarms alarms;
     private final RefusalLog refusals;
     private final Supplier<String> webUrl;
+    private final Optional<RulesFile> rulesFile;
     private final Clock clock;
     private final Instant startedAt;
 
@@ -46,6 +48,7 @@ public final class NodeReporter {
             NodeAlarms alarms,
             RefusalLog refusals,
             Supplier<String> webUrl,
+            Optional<RulesFile> rulesFile,
             Clock clock,
             Instant startedAt) {
         this.self = self;
@@ -55,6 +58,7 @@ public final class NodeReporter {
         this.alarms = alarms;
         this.refusals = refusals;
         this.webUrl = webUrl;
+        this.rulesFile = rulesFile;
         this.clock = clock;
         this.startedAt = startedAt;
     }
@@ -128,6 +132,8 @@ public final class NodeReporter {
                         .map(other -> other.member().id().toString())
                         .toList())
                 .setPushesRefusedBecause(alarms.pushRefusalReason().orElse(""));
+        rulesFile.ifPresent(file -> report.setRulesFile(file.path().toString())
+                .setRulesFileHash(file.content().map(RulesFile.Content::hash).orElse("")));
         node.overdueIndex().ifPresent(report::setOverdueIndex);
         node.barrierView()
                 .ifPresent(barrierView -> report.setMarkedIndex(

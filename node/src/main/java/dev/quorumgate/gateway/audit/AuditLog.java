@@ -13,6 +13,7 @@ public final class AuditLog {
     public static final String DONE = "done";
     public static final String DENIED = "denied";
     public static final String UNKNOWN = "unknown";
+    public static final String WARNING = "warning";
 
     private static final Logger logger = LoggerFactory.getLogger(AuditLog.class);
 

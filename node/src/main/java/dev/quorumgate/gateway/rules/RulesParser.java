@@ -93,6 +93,11 @@ public final class RulesParser {
 
     private RulesParser() {}
 
+    /** Converts line endings to LF, so that the rules text does not depend on the editor. */
+    public static String normalizeLineEndings(String text) {
+        return text.replaceAll("\r\n?", "\n");
+    }
+
     public static Rules parse(String text) throws InvalidRulesException {
         if (Utf8Length.of(text) > BYTES_MAX) {
             throw new InvalidRulesException("1:1: the rules have more than " + BYTES_MAX + " bytes");

@@ -133,9 +133,12 @@ final class ListPages {
 
     void sendRulesPage(Context ctx, PageLayout layout, PageData data)
             throws IOException, SelectorTooExpensiveException {
-        if (!PageResponse.trySendNotModified(ctx, layout, data, List.of())) {
+        Optional<String> file = data.members().governingRulesFile();
+        if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(file))) {
             PageResponse.send(
-                    ctx, 200, PageRenderer.renderRules(layout, RulesPage.of(data.stateView(), layout.permissions())));
+                    ctx,
+                    200,
+                    PageRenderer.renderRules(layout, RulesPage.of(data.stateView(), layout.permissions(), file)));
         }
     }
 

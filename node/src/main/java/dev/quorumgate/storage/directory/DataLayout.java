@@ -29,6 +29,7 @@ public final class DataLayout {
     private static final String MEMBERS = "members";
     private static final String FLAGS = "flags";
     private static final String TAKEOVER = "takeover";
+    private static final String RULES_PENDING = "rules-pending";
     private static final String LAST_BACKUP = "last-backup";
     private static final String LIVE = "live";
     private static final String PINS = "pins";
@@ -36,8 +37,19 @@ public final class DataLayout {
     private static final String RESTORING = "restoring";
 
     /** The file names that may appear in a data directory that no other program uses. */
-    static final Set<String> EXPECTED_ENTRIES =
-            Set.of(LOCK, IDENTITY, MEMBERS, FLAGS, TAKEOVER, LAST_BACKUP, RAFT, LOST_AND_FOUND, LIVE, PINS, REMOVED);
+    static final Set<String> EXPECTED_ENTRIES = Set.of(
+            LOCK,
+            IDENTITY,
+            MEMBERS,
+            FLAGS,
+            TAKEOVER,
+            RULES_PENDING,
+            LAST_BACKUP,
+            RAFT,
+            LOST_AND_FOUND,
+            LIVE,
+            PINS,
+            REMOVED);
 
     private DataLayout() {}
 
@@ -46,7 +58,7 @@ public final class DataLayout {
      * first.
      */
     public static List<Path> dataPaths(Path dataDirectory) {
-        return Stream.of(RAFT, MEMBERS, FLAGS, TAKEOVER, LAST_BACKUP, LIVE, PINS, REMOVED)
+        return Stream.of(RAFT, MEMBERS, FLAGS, TAKEOVER, RULES_PENDING, LAST_BACKUP, LIVE, PINS, REMOVED)
                 .map(dataDirectory::resolve)
                 .toList();
     }
@@ -114,6 +126,11 @@ public final class DataLayout {
     /** Returns the file that records the time of this node's last backup. */
     public static Path lastBackupFile(Path dataDirectory) {
         return dataDirectory.resolve(LAST_BACKUP);
+    }
+
+    /** Returns the file that exists until a new node's {@code --rules.file} applies. */
+    public static Path rulesPendingFile(Path dataDirectory) {
+        return dataDirectory.resolve(RULES_PENDING);
     }
 
     /** Returns the file that a running node locks, and that contains its process ID. */

@@ -189,7 +189,7 @@ class PushgatewayTakeoverTest {
 
     @Test
     void gateBlocksReadsAndWritesUntilOpened() {
-        TakeoverGate gate = new TakeoverGate(() -> "taking over");
+        StartupGate gate = new StartupGate(() -> "taking over");
         CompletableFuture<Outcome> write =
                 gate.wrap((CommandLog) log, Duration.ofMinutes(1)).append(new Command.Wipe());
         CompletableFuture<StateView> read =

@@ -45,6 +45,7 @@ public final class ComposedCluster {
      */
     private static final String ALERTS = "monitoring/alerts.yml";
 
+    private static final String MOUNTED_RULES = "/etc/quorumgate/rules";
     private static final String ETC_PROMETHEUS = "/etc/prometheus/";
 
     private static final String INITIAL_MEMBERS = "QUORUMGATE_CLUSTER_INITIAL_MEMBERS";
@@ -135,7 +136,8 @@ public final class ComposedCluster {
         NodeAddress address = network.address(service.name());
         List<String> command = new ArrayList<>(network.commandPrefix(service.name()));
         command.add("env");
-        environment.forEach((variable, value) -> command.add(variable + "=" + value));
+        environment.forEach((variable, value) -> command.add(variable + "="
+                + value.replace(MOUNTED_RULES, DOCKER_DIRECTORY.resolve("rules").toString())));
         extraEnvironment.forEach(
                 (variable, value) -> command.add(variable + "=" + value.replace(NODE, nodeNameOf(service))));
         // The Docker image sets this variable.

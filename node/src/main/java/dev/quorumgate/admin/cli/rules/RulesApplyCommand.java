@@ -4,6 +4,7 @@ import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.Prompt;
 import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
+import dev.quorumgate.proto.admin.GetRulesReply;
 import java.util.Optional;
 import java.util.OptionalLong;
 import picocli.CommandLine.Command;
@@ -49,10 +50,12 @@ public final class RulesApplyCommand extends RulesFileCommand {
     }
 
     private ExitCode applyInteractively(String text, Prompt prompt) throws Exception {
+        GetRulesReply current = fetchRules();
+        if (!current.getFile().isEmpty()) {
+            return apply(text); // the cluster rejects it, so there is nothing to ask
+        }
         // A confirmation is valid only for the rules that the user has seen.
-        OptionalLong version = expectedVersion().isPresent()
-                ? expectedVersion()
-                : OptionalLong.of(fetchRules().getVersion());
+        OptionalLong version = OptionalLong.of(expectedVersion().orElse(current.getVersion()));
         ApplyRulesRequest.Builder request = ApplyRulesRequest.newBuilder().setText(text);
         ApplyRulesReply preview = sendRules(file(), request.setDryRun(true), expectedVersion());
         boolean needsYesFlag = preview.getNeedsConfirmation();

@@ -39,11 +39,6 @@ abstract class RulesChangeCommand extends ClusterCommand {
         return timeout().plus(BULK_TIMEOUT);
     }
 
-    /** Converts line endings to LF, so that the rules text does not depend on the editor. */
-    static String normalizeLineEndings(String text) {
-        return text.replaceAll("\r\n?", "\n");
-    }
-
     final GetRulesReply fetchRules() throws Exception {
         return withEndpoints(endpoints -> endpoints.stub().getRules(GetRulesRequest.getDefaultInstance()));
     }

@@ -3,6 +3,7 @@ package dev.quorumgate.admin.cli.rules;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.common.tls.BoundedFileReader;
+import dev.quorumgate.gateway.rules.RulesParser;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,7 @@ final class RulesDraftFile implements AutoCloseable {
     RulesDraftFile(String text, Consumer<String> printer) throws IOException {
         this.file = Files.writeString(Files.createTempFile("quorumgate-rules-", ".yml"), text);
         this.printer = printer;
-        this.appliedText = RulesChangeCommand.normalizeLineEndings(text);
+        this.appliedText = RulesParser.normalizeLineEndings(text);
         Runtime.getRuntime().addShutdownHook(new Thread(this::close, "rules-draft"));
     }
 
@@ -66,7 +67,7 @@ final class RulesDraftFile implements AutoCloseable {
     }
 
     String readText() throws IOException {
-        return RulesChangeCommand.normalizeLineEndings(BoundedFileReader.readText(file));
+        return RulesParser.normalizeLineEndings(BoundedFileReader.readText(file));
     }
 
     synchronized boolean hasChanges() throws IOException {

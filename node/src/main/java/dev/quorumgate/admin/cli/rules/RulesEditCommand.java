@@ -31,6 +31,12 @@ public final class RulesEditCommand extends RulesChangeCommand {
     @Override
     protected ExitCode run() throws Exception {
         GetRulesReply original = fetchRules();
+        if (!original.getFile().isEmpty()) {
+            throw new CliException(
+                    ExitCode.REFUSED,
+                    "nothing was changed, because the rules come from --rules.file; edit " + original.getFile()
+                            + " on every member");
+        }
         Optional<Prompt> prompt = assumeYes ? Optional.empty() : Prompt.openIfInteractive(err(), false);
         try (RulesDraftFile draft = new RulesDraftFile(original.getText(), this::printMessage)) {
             ExitCode code;

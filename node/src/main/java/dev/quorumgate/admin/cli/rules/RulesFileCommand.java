@@ -3,6 +3,7 @@ package dev.quorumgate.admin.cli.rules;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.common.tls.BoundedFileReader;
+import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import java.io.IOException;
@@ -38,7 +39,7 @@ abstract class RulesFileCommand extends RulesChangeCommand {
         if (!readsStdin() && Files.notExists(Path.of(file))) {
             throw CliException.noSuchFile(file);
         }
-        return normalizeLineEndings(
+        return RulesParser.normalizeLineEndings(
                 readsStdin()
                         ? BoundedFileReader.readText("stdin", System.in)
                         : BoundedFileReader.readText(Path.of(file)));

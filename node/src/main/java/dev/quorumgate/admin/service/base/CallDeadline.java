@@ -30,6 +30,11 @@ public final class CallDeadline {
         return new CallDeadline(deadline.offset(-RESPONSE_MARGIN.toMillis(), TimeUnit.MILLISECONDS));
     }
 
+    /** Returns a deadline for work that no RPC has requested. */
+    public static CallDeadline after(Duration timeout) {
+        return new CallDeadline(Deadline.after(timeout.toNanos(), TimeUnit.NANOSECONDS));
+    }
+
     /** Returns the remaining time, or zero if the deadline has expired. */
     public Duration remaining() {
         return Duration.ofNanos(Math.max(0, deadline.timeRemaining(TimeUnit.NANOSECONDS)));

@@ -11,6 +11,7 @@ import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -18,8 +19,9 @@ import java.util.stream.Stream;
  *
  * @param isComplete true if the user may scrape all groups. Otherwise only rules that match the user's groups are
  *     listed, because other rules would reveal job names
+ * @param file the path of {@code --rules.file}, if files govern the rules
  */
-public record RulesPage(List<Row> rows, boolean isComplete) {
+public record RulesPage(List<Row> rows, boolean isComplete, Optional<String> file) {
     /**
      * The table row of one rule.
      *
@@ -39,7 +41,8 @@ public record RulesPage(List<Row> rows, boolean isComplete) {
         }
     }
 
-    public static RulesPage of(StateView view, Permissions permissions) throws SelectorTooExpensiveException {
+    public static RulesPage of(StateView view, Permissions permissions, Optional<String> file)
+            throws SelectorTooExpensiveException {
         List<Row> rows = new ArrayList<>();
         List<Rule> rules = view.rules().document().list();
         for (int i = 0; i < rules.size(); i++) {
@@ -57,6 +60,6 @@ public record RulesPage(List<Row> rows, boolean isComplete) {
                         i + 1, rule.selector().toString(), RuleKey.describe(rule, unused -> true), groupCount, limits));
             }
         }
-        return new RulesPage(rows, permissions.isAllowedForAll(Permission.SCRAPE));
+        return new RulesPage(rows, permissions.isAllowedForAll(Permission.SCRAPE), file);
     }
 }

@@ -13,11 +13,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Delays client requests until the {@link PushgatewayTakeover} is complete. Otherwise a scrape would miss groups, a
- * deletion could precede its group's import, and a POST would create an incomplete group that is newer than the group
- * in the file. Thread-safe.
+ * Delays client requests until the {@link PushgatewayTakeover} is complete, and the {@link InitialRules} apply.
+ * Otherwise a scrape would miss groups, a deletion could precede its group's import, and a push could overwrite a total
+ * or bypass the access rules. Thread-safe.
  */
-public final class TakeoverGate {
+public final class StartupGate {
     private final CompletableFuture<Boolean> opened = new CompletableFuture<>();
     private final Supplier<String> reason;
 
@@ -26,7 +26,7 @@ public final class TakeoverGate {
      *
      * @param reason supplies what the node is waiting for, as the error message for requests that time out
      */
-    public TakeoverGate(Supplier<String> reason) {
+    public StartupGate(Supplier<String> reason) {
         this.reason = reason;
     }
 

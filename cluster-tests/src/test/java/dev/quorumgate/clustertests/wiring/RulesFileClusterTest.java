@@ -1,0 +1,208 @@
+package dev.quorumgate.clustertests.wiring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.cluster.model.Alarm;
+import dev.quorumgate.clustertests.harness.Await;
+import dev.quorumgate.clustertests.harness.Cli;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Exposition;
+import dev.quorumgate.clustertests.harness.OlderBuild;
+import dev.quorumgate.clustertests.harness.Program;
+import dev.quorumgate.clustertests.harness.Response;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Goal: a cluster uses the rules file that a majority of its voters have, from its first request. */
+@ClusterTest
+class RulesFileClusterTest {
+    private static final int CANNOT_START = 1;
+    private static final int REFUSED = 6;
+    private static final List<String> NAMES = List.of("n1", "n2", "n3");
+    private static final String OLD = "rules: [{match: 'job=\"sum\"', aggregate: true}]\n";
+    private static final String NEW =
+            OLD + "access: [{user: '*', match: 'job=\"sum\"', may: push}, {user: '*', may: scrape}]\n";
+    private static final String INCREMENT = "calls_total 1\n";
+
+    private TestRun run;
+    private int updates;
+
+    @BeforeEach
+    void keepRun(TestRun testRun) {
+        run = testRun;
+    }
+
+    @Test
+    void rulesChangeOnceWhileFilesChangeOneByOneAndNodesFail() throws Exception {
+        write("n1", OLD);
+        write("n2", NEW);
+        write("n3", "rules: []");
+        TestCluster cluster = withRulesFiles(run.cluster()).build();
+        cluster.startAll();
+        ClusterNode n1 = cluster.node("n1");
+        ClusterNode n3 = cluster.node("n3");
+        n1.log().awaitMessage("because no majority of the voters has it: n1 has this file, n2 has another file");
+        assertThat(n1.gateway().get("/-/ready").text()).contains("waiting for the rules");
+        List<CompletableFuture<Response>> early = List.of(
+                n1.gateway().pushAsync("/job/sum", INCREMENT), n1.gateway().pushAsync("/job/sum", INCREMENT));
+
+        write("n2", OLD);
+        cluster.awaitAllReady();
+        write("n3", OLD);
+        long total = early.stream().filter(push -> push.join().status() == 200).count();
+        InProcessCli cli = InProcessCli.of(n1);
+        assertThat(versionOf(cli)).isEqualTo(1);
+
+        // The leader is the only member with the old file, and then fails and returns with it.
+        cli.runChecked("leader", "transfer", n3);
+        write("n1", NEW);
+        Nodes.push(n1, "/job/sum", INCREMENT);
+        write("n2", NEW);
+        Await.until("the new rules apply", () -> versionOf(cli) == 2);
+        n3.kill();
+        n3.start();
+        cluster.awaitAllReady();
+        cli.runChecked("leader", "transfer", n3);
+        n3.log().awaitMessage("n1 has another file, n2 has another file, n3 has this file");
+        Nodes.push(n3, "/job/sum", INCREMENT);
+
+        assertThat(n3.gateway().push("/job/other", INCREMENT).status()).isEqualTo(403);
+        assertThat(versionOf(cli)).isEqualTo(2);
+        assertThat(Exposition.parse(Nodes.scrape(n3)).valueOf("calls_total")).isEqualTo(total + 2);
+        assertThat(cluster.allNodes().stream().flatMap(node -> node.log().lines().stream()))
+                .anyMatch(line -> line.contains("action=rules user=\"(rules file)\"") && line.contains("result=done"));
+    }
+
+    @Test
+    void invalidFileStopsOnlyFirstStartAndCommandsChangeNothing() throws Exception {
+        write("n1", "rules:\n  - match: '{}'\n    expire: 1h\n");
+        ClusterNode node = withRulesFiles(run.cluster().nodes(1)).build().node("n1");
+        Cli.Result check = Cli.of(run, List.of()).run("serve", "--check=config", flagOf("n1"));
+        assertThat(check.exitCode()).isEqualTo(CANNOT_START);
+        assertThat(check.err()).contains("rules.yml:3:");
+        node.start();
+        assertThat(node.process().awaitExit()).isEqualTo(CANNOT_START);
+
+        write(
+                "n1",
+                "rules: [{match: '{}', max_groups: 5}, {match: 'job=\"a\"', grace: 1h}, {match: 'job=\"a\"', grace: 2h}]");
+        node.start();
+        TestCluster.awaitReady(node);
+        node.log().awaitMessage("result=warning");
+        InProcessCli cli = InProcessCli.of(node);
+        Path other = Files.writeString(run.directory("other").resolve("other.yml"), OLD);
+        for (Cli.Result refused : List.of(cli.run("rules", "apply", other), cli.run("rules", "edit"))) {
+            assertThat(refused.exitCode()).isEqualTo(REFUSED);
+            assertThat(refused.err()).contains("rules.yml");
+        }
+        assertThat(cli.runChecked("rules", "diff", other).out()).contains("+rules");
+        assertThat(node.gateway().get("/rules").text()).contains("The rules come from the file");
+
+        node.kill();
+        write("n1", "");
+        node.start();
+        TestCluster.awaitReady(node);
+        Nodes.awaitAlarm(node, Alarm.Kind.BAD_CONFIG);
+        assertThat(cli.runChecked("rules", "get").out()).contains("max_groups: 5");
+    }
+
+    @Test
+    void importsPersistenceFileBeforeLimitsApply() throws Exception {
+        write("n1", "rules: [{match: '{}', max_series: 1}]");
+
+        ClusterNode node = run.cluster()
+                .flags(flagOf("n1"), "--persistence.file=" + Fixtures.PUSHGATEWAY_FILE)
+                .startSingle("n1");
+
+        assertThat(Nodes.scrape(node)).contains(Fixtures.PUSHGATEWAY_SAMPLE);
+        assertThat(node.gateway().push("/job/new", "a 1\nb 1\n").status()).isIn(413, 429);
+    }
+
+    @Test
+    @Tag("long")
+    void restoredNodeUsesFileInsteadOfRulesOfBackup() throws Exception {
+        write("n1", NEW);
+        TestCluster cluster = withRulesFiles(run.cluster().nodes(1)).build();
+        cluster.restore(cluster.node("n1"), Fixtures.BACKUP);
+
+        cluster.startAll();
+        cluster.awaitAllReady();
+
+        assertThat(cluster.node("n1").gateway().push("/job/other", INCREMENT).status())
+                .isEqualTo(403);
+        assertThat(Nodes.scrape(cluster.node("n1"))).contains(Fixtures.BACKUP_SAMPLE);
+    }
+
+    @Test
+    @Tag("long")
+    void flagCanBeAddedToClusterOfEarlierReleaseOneNodeAtATime() throws Exception {
+        TestCluster cluster = run.cluster().program(OlderBuild.of("18da7918")).start();
+        for (String name : NAMES) {
+            write(name, OLD);
+            assertThat(cluster.node(name).process().stop()).isZero();
+            String variable = "QUORUMGATE_RULES_FILE=" + fileOf(name);
+            Program withFlag =
+                    temp -> Stream.concat(Stream.of("env", variable), Program.QUORUMGATE.command(temp).stream())
+                            .toList();
+            ClusterNode upgraded = cluster.replaceProgram(cluster.node(name), withFlag);
+            upgraded.start();
+            TestCluster.awaitReady(upgraded);
+            Nodes.push(upgraded, "/job/a", "m 1\n");
+            int expected = name.equals("n1") ? 0 : 1;
+            Await.until("the majority decides", () -> versionOf(InProcessCli.of(upgraded)) == expected);
+        }
+
+        write("n4", NEW);
+        ClusterNode joining = cluster.addJoiningNode("n4", flagOf("n4"));
+        joining.start();
+        InProcessCli cli = InProcessCli.of(cluster.node("n1"));
+        cli.runChecked("member", "add", cluster.memberSpec(joining), "--wait=60s");
+        TestCluster.awaitReady(joining);
+        assertThat(cli.runChecked("rules", "get").out()).isEqualTo(OLD);
+    }
+
+    private TestCluster.Builder withRulesFiles(TestCluster.Builder builder) throws IOException {
+        for (String name : NAMES) {
+            builder.nodeFlags(name, flagOf(name));
+        }
+        return builder;
+    }
+
+    private String flagOf(String node) throws IOException {
+        return "--rules.file=" + fileOf(node);
+    }
+
+    private Path fileOf(String node) throws IOException {
+        return run.directory("rules-" + node).resolve("rules.yml");
+    }
+
+    /** Writes a node's file as the kubelet updates a ConfigMap: by swapping a link to a directory. */
+    private void write(String node, String text) throws IOException {
+        Path file = fileOf(node);
+        Path version = Files.createDirectory(file.resolveSibling("..version" + ++updates));
+        Files.writeString(version.resolve("rules.yml"), text);
+        Path link = Files.createSymbolicLink(file.resolveSibling("..next"), version.getFileName());
+        Files.move(link, file.resolveSibling("..data"), StandardCopyOption.ATOMIC_MOVE);
+        if (!Files.isSymbolicLink(file)) {
+            Files.createSymbolicLink(file, Path.of("..data", "rules.yml"));
+        }
+    }
+
+    private static int versionOf(InProcessCli cli) {
+        return cli.runChecked("rules", "get", "-o", "json")
+                .json()
+                .get("version")
+                .getAsInt();
+    }
+}

@@ -1,0 +1,178 @@
+package dev.quorumgate.app.wiring;
+
+import dev.quorumgate.admin.service.AdminEndpoint;
+import dev.quorumgate.cluster.log.StateReader;
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.gateway.audit.Actor;
+import dev.quorumgate.gateway.audit.AuditLog;
+import dev.quorumgate.gateway.rules.RulesFile;
+import dev.quorumgate.state.view.StateView;
+import dev.quorumgate.storage.directory.NodeId;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes the cluster use the rules file that a majority of its voters have. Files reach the members at different times,
+ * so neither a starting node nor the leader may simply apply its own: old rules that return for one second can
+ * overwrite totals or expire groups. A majority moves from the old text to the new only once, and needs no stored state.
+ *
+ * <p>One thread calls {@link #run}, and any thread may call the other methods.
+ */
+public final class RulesFileSync {
+    public static final long PERIOD_MILLIS = 500;
+
+    /** How long a file may differ from the cluster's rules. Kubernetes takes up to 90 s to update a ConfigMap. */
+    static final Duration DIFFERENCE_MAX = Duration.ofMinutes(2);
+
+    /** How long a follower leaves a change to the leader, so that the audit log has it only once. */
+    static final Duration FOLLOWER_DELAY = Duration.ofSeconds(3);
+
+    private static final Logger logger = LoggerFactory.getLogger(RulesFileSync.class);
+
+    private final RulesFile file;
+    private final NodeId self;
+    private final LongSupplier nanoTime;
+
+    /** Why the file differs from the stored rules, or null if it does not. */
+    private volatile @Nullable Difference difference;
+
+    private volatile boolean isCurrent;
+    private OptionalLong agreedAtNanos = OptionalLong.empty();
+
+    private record Difference(long sinceNanos, String reason, boolean doFilesGovern) {}
+
+    /**
+     * Access to the cluster.
+     *
+     * @param reports collects new status reports. Cached ones could revert an update
+     */
+    public record Cluster(
+            StateReader reader, Supplier<CompletableFuture<ClusterView>> reports, AdminEndpoint.RulesApplier applier) {}
+
+    public RulesFileSync(RulesFile file, NodeId self, LongSupplier nanoTime) {
+        this.file = file;
+        this.self = self;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Applies this node's file if it differs from the stored rules, and a majority has it. */
+    public void run(Cluster cluster) {
+        RulesFile.Content content = file.content().orElse(null);
+        if (content == null || isStored(content, cluster.reader.latestView())) {
+            isCurrent = content != null;
+            difference = null;
+            agreedAtNanos = OptionalLong.empty();
+            return;
+        }
+        try {
+            // The version must be read before the reports, so that any later change makes this one fail.
+            StateView view = cluster.reader.readLinearizable().get();
+            ClusterView members = cluster.reports.get().get();
+            isCurrent = members.agreesOnRulesFile(
+                    RulesFile.hash(view.rules().document().text()));
+            if (!members.agreesOnRulesFile(content.hash())) {
+                agreedAtNanos = OptionalLong.empty();
+                recordDifference(
+                        "no majority of the voters has it: " + describeFiles(members, content),
+                        members.governingRulesFile().isPresent());
+            } else if (!isStored(content, view) && view.backlog().rules().isEmpty() && isMyTurn(members)) {
+                Actor actor = new Actor("(rules file)", file.path().toString());
+                cluster.applier
+                        .apply(content.text(), view.rules().version(), actor)
+                        .forEach(warning ->
+                                AuditLog.write(actor, new AuditLog.Action("rules", warning), AuditLog.WARNING, 0));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (Exception e) {
+            recordDifference("applying it has failed: " + Futures.rootCause(e).getMessage(), true);
+        }
+    }
+
+    /** Returns why a new node must not serve clients yet, or empty once the rules of the files apply. */
+    public Optional<String> findWaitReason() {
+        Difference current = difference;
+        return isCurrent
+                ? Optional.empty()
+                : Optional.of("waiting for the rules in '" + file.path() + "' to apply"
+                        + file.problem()
+                                .or(() -> Optional.ofNullable(current).map(Difference::reason))
+                                .map(reason -> ", because "
+                                        + reason.lines().findFirst().orElse(""))
+                                .orElse(""));
+    }
+
+    /**
+     * Returns the cause for {@code BAD_CONFIG}. While only a minority has the flag, a difference is none, because the
+     * alarm would stop the rolling restart that adds the flag.
+     */
+    public Optional<String> findProblem() {
+        return file.problem()
+                .map(problem -> "the cluster keeps its rules: "
+                        + problem.lines().findFirst().orElse(""))
+                .or(() -> Optional.ofNullable(difference)
+                        .filter(each ->
+                                each.doFilesGovern && nanoTime.getAsLong() - each.sinceNanos > DIFFERENCE_MAX.toNanos())
+                        .map(this::describe));
+    }
+
+    private static boolean isStored(RulesFile.Content content, StateView view) {
+        return content.text().equals(view.rules().document().text());
+    }
+
+    private boolean isMyTurn(ClusterView members) {
+        long now = nanoTime.getAsLong();
+        agreedAtNanos = OptionalLong.of(agreedAtNanos.orElse(now));
+        // If the leader lacks the file, the followers take turns.
+        long position = members.configuration().voters().stream()
+                .takeWhile(voter -> !voter.id().equals(self))
+                .count();
+        return members.leaderReport()
+                        .filter(leader -> leader.self().id().equals(self))
+                        .isPresent()
+                || now - agreedAtNanos.getAsLong()
+                        >= FOLLOWER_DELAY.plusMillis(position * PERIOD_MILLIS).toNanos();
+    }
+
+    private void recordDifference(String reason, boolean doFilesGovern) {
+        Difference previous = difference;
+        boolean continues = previous != null && previous.doFilesGovern == doFilesGovern;
+        Difference next = new Difference(
+                previous != null && continues ? previous.sinceNanos : nanoTime.getAsLong(), reason, doFilesGovern);
+        difference = next;
+        if (!continues) {
+            logger.info(describe(next));
+        }
+    }
+
+    private String describe(Difference current) {
+        return "--rules.file: '" + file.path() + "' is not in effect, because " + current.reason;
+    }
+
+    private static String describeFiles(ClusterView members, RulesFile.Content own) {
+        return members.configuration().voters().stream()
+                .map(voter -> voter.name() + " "
+                        + members.reportOf(voter.id())
+                                .map(report -> describeFile(report, own))
+                                .orElse("does not respond"))
+                .collect(Collectors.joining(", "));
+    }
+
+    private static String describeFile(NodeReport report, RulesFile.Content own) {
+        String hash = report.message().getRulesFileHash();
+        if (hash.isEmpty()) {
+            return report.message().getRulesFile().isEmpty() ? "lacks the flag" : "has no valid file";
+        }
+        return hash.equals(own.hash()) ? "has this file" : "has another file";
+    }
+}

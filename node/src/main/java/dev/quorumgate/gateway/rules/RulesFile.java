@@ -1,0 +1,103 @@
+package dev.quorumgate.gateway.rules;
+
+import dev.quorumgate.common.text.Sha256;
+import dev.quorumgate.common.tls.BoundedFileReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The content of {@code --rules.file}. One thread polls, and any thread may read. */
+public final class RulesFile {
+    /** How long new content must stay unchanged. Half a YAML file can be valid, and lack the access section. */
+    static final Duration SETTLE_TIME = Duration.ofSeconds(2);
+
+    /** A valid rules document. */
+    public record Content(String text, String hash) {}
+
+    /** The result of one read, of which exactly one part is present. */
+    private record Reading(Optional<String> text, Optional<String> error) {}
+
+    private final Path path;
+    private @Nullable Reading latest;
+    private long changedAtNanos;
+    private boolean isSettled;
+    private volatile Optional<Content> content = Optional.empty();
+    private volatile Optional<String> problem = Optional.empty();
+
+    public RulesFile(Path path) {
+        this.path = path.toAbsolutePath();
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** Returns the last content that has settled, or empty if it is invalid or there is none yet. */
+    public Optional<Content> content() {
+        return content;
+    }
+
+    /** Returns why the last content that has settled is invalid. */
+    public Optional<String> problem() {
+        return problem;
+    }
+
+    /** Reads the file by its path, which follows the symbolic links that Kubernetes swaps. */
+    public void poll(long nowNanos) {
+        Reading reading = read();
+        if (!reading.equals(latest)) {
+            latest = reading;
+            changedAtNanos = nowNanos;
+            isSettled = false;
+        } else if (!isSettled && nowNanos - changedAtNanos >= SETTLE_TIME.toNanos()) {
+            isSettled = true;
+            problem = findProblem(reading);
+            content = reading.text.filter(any -> problem.isEmpty()).map(text -> new Content(text, hash(text)));
+        }
+    }
+
+    /** Reads the file once, and throws with a line for each error if it is invalid. */
+    public void requireValid() throws IOException {
+        Optional<String> error = findProblem(read());
+        if (error.isPresent()) {
+            throw new IOException(error.get());
+        }
+    }
+
+    public static String hash(String text) {
+        return HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private Reading read() {
+        try {
+            // Reading a pipe would block, and a second read would find it empty.
+            if (Files.exists(path) && !Files.isRegularFile(path)) {
+                throw new IOException("'" + path + "' is not a regular file");
+            }
+            return new Reading(
+                    Optional.of(RulesParser.normalizeLineEndings(BoundedFileReader.readText(path))), Optional.empty());
+        } catch (IOException e) {
+            return new Reading(Optional.empty(), Optional.of("--rules.file: " + e.getMessage()));
+        }
+    }
+
+    private Optional<String> findProblem(Reading reading) {
+        try {
+            if (reading.text.isPresent()) {
+                RulesParser.parse(reading.text.get());
+            }
+            return reading.error;
+        } catch (InvalidRulesException e) {
+            return Optional.of(String.valueOf(e.getMessage())
+                    .lines()
+                    .map(line -> "--rules.file: " + path + ":" + line)
+                    .collect(Collectors.joining("\n")));
+        }
+    }
+}
