@@ -78,6 +78,7 @@ import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.NodeIdentity;
 import dev.quorumgate.storage.directory.ServeCommandLine;
@@ -92,6 +93,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -269,7 +271,13 @@ final class NodeAssembly implements Closeable {
         StartupGate gate = new StartupGate(this::notReadyReason);
         StateReader checkingReader = new MembershipCheckingReader(node, node.foreignMembership());
         boolean isGated = storage.takeover().isPresent() || storage.awaitsRules();
-        StateReader reader = isGated ? gate.wrap(checkingReader, config.scrape().timeout()) : checkingReader;
+        Supplier<StateView> provisionalView = () -> rulesFile
+                .filter(any -> storage.awaitsRules())
+                .map(InitialRules::provisionalView)
+                .orElseGet(node::latestView);
+        StateReader reader = isGated
+                ? gate.wrap(checkingReader, provisionalView, config.scrape().timeout())
+                : checkingReader;
         CommandLog commands =
                 isGated ? gate.wrap(node.commandLog(), config.push().timeout()) : node.commandLog();
         supervisor
@@ -368,6 +376,10 @@ final class NodeAssembly implements Closeable {
             supervisor.readiness().setTakingOver(false);
             takeover.get().awaitOtherMembers(servers.admin()::collectReports, this::reportWaitingForOperator);
         }
+        // Before the rules, because a change to many groups takes several log entries.
+        components.register(
+                "backlog",
+                LeaderTasks.startBacklogResumer(node, node.commandLog(), healthState.pushAdmission()::tableQuota));
         // After the takeover, so that no limit rejects the migrated groups.
         if (replication.rulesSync().isPresent()) {
             RulesFileSync sync = replication.rulesSync().get();
@@ -390,9 +402,6 @@ final class NodeAssembly implements Closeable {
         RaftNode node = replication.node();
         MissingUsersCheck.warnAboutLockouts(storage.identity().node(), node.latestView(), storage.webConfig());
         components.register("expiry", LeaderTasks.startExpiry(node, replication.commands(), servers.ruleMetrics()));
-        components.register(
-                "backlog",
-                LeaderTasks.startBacklogResumer(node, replication.commands(), healthState.pushAdmission()::tableQuota));
         components.register("first scrape", ScrapeCacheWarmer.start(node.latestView(), healthState.readMemoryBudget()));
         servers.schedule()
                 .ifPresent(each -> components.register(

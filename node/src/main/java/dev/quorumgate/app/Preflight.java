@@ -242,7 +242,7 @@ final class Preflight {
             BootstrapRestore.requireNoInterruptedRestore(config);
         } else {
             try (DataDirectory directory = existing.get()) {
-                checkRulesFile(InitialRules.isPending(config.storage(), directory.readIdentity()));
+                checkRulesFile(InitialRules.isPending(config.storage()));
                 if (!BootstrapRestore.hasData(directory)) {
                     BootstrapRestore.requireNoInterruptedRestore(config);
                 }

@@ -8,6 +8,9 @@ import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
+import dev.quorumgate.clustertests.harness.Gateway;
+import dev.quorumgate.clustertests.harness.NodeAddress;
+import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.OlderBuild;
 import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.Response;
@@ -57,6 +60,9 @@ class RulesFileClusterTest {
         List<CompletableFuture<Response>> early = List.of(
                 n1.gateway().pushAsync("/job/sum", INCREMENT), n1.gateway().pushAsync("/job/sum", INCREMENT));
 
+        assertThat(cluster.node("n2").gateway().get("/api/v2/status").status())
+                .as("a waiting node denies what its own file denies")
+                .isEqualTo(403);
         write("n2", OLD);
         cluster.awaitAllReady();
         write("n3", OLD);
@@ -133,15 +139,26 @@ class RulesFileClusterTest {
     @Tag("long")
     void restoredNodeUsesFileInsteadOfRulesOfBackup() throws Exception {
         write("n1", NEW);
-        TestCluster cluster = withRulesFiles(run.cluster().nodes(1)).build();
-        cluster.restore(cluster.node("n1"), Fixtures.BACKUP);
+        String storage = "--storage.path=" + run.directory("restored").resolve("data");
+        Cli.of(run, List.of()).runChecked("backup", "restore", Fixtures.BACKUP.toString(), storage);
+        NodeAddress address = NodeAddress.onLoopback();
+        Gateway gateway = new Gateway(address.httpUri());
 
-        cluster.startAll();
-        cluster.awaitAllReady();
+        NodeProcess node = run.newNode(
+                "n1",
+                List.of(
+                        storage,
+                        flagOf("n1"),
+                        "--web.listen-address=" + address.http(),
+                        "--cluster.listen-address=" + address.raft(),
+                        "--admin.listen-address=" + address.admin(),
+                        "--shutdown.delay=0s"));
+        node.start();
+        Await.until("the restored node is ready", gateway::isReady);
 
-        assertThat(cluster.node("n1").gateway().push("/job/other", INCREMENT).status())
-                .isEqualTo(403);
-        assertThat(Nodes.scrape(cluster.node("n1"))).contains(Fixtures.BACKUP_SAMPLE);
+        assertThat(gateway.push("/job/other", INCREMENT).status()).isEqualTo(403);
+        assertThat(node.log().lines()).anyMatch(line -> line.contains("waiting for the rules"));
+        assertThat(gateway.scrapePushed().text()).contains(Fixtures.BACKUP_SAMPLE);
     }
 
     @Test

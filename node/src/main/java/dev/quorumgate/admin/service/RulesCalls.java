@@ -30,6 +30,7 @@ import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.StateView;
 import io.grpc.Status;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
@@ -44,6 +45,9 @@ import java.util.stream.Stream;
  * confirm a lockout.
  */
 final class RulesCalls {
+    /** Short, so that a dead member does not delay reading the rules. A change polls again. */
+    private static final Duration ADVISORY_POLL_TIMEOUT = Duration.ofMillis(300);
+
     private static final int PREVIEW_GROUPS_MAX = 1000;
     private static final int KEY_LENGTH_MAX = 250;
     private static final int PREVIEW_RUNS = 3;
@@ -67,13 +71,14 @@ final class RulesCalls {
         return GetRulesReply.newBuilder()
                 .setText(rules.document().text())
                 .setVersion(rules.version())
-                .setFile(findGoverningFile(deadline).orElse(""))
+                .setFile(findGoverningFile(deadline, ADVISORY_POLL_TIMEOUT).orElse(""))
                 .build();
     }
 
     ApplyRulesReply apply(ApplyRulesRequest request, OptionalLong expectedVersion, CallDeadline deadline)
             throws Exception {
-        Optional<String> file = request.getDryRun() ? Optional.empty() : findGoverningFile(deadline);
+        Optional<String> file =
+                request.getDryRun() ? Optional.empty() : findGoverningFile(deadline, MemberPoll.TIMEOUT);
         if (file.isPresent()) {
             throw new UnsafeOperationException(
                     "nothing was changed, because the rules come from --rules.file",
@@ -84,12 +89,11 @@ final class RulesCalls {
         return apply(request, expectedVersion, OperatorIdentity.currentClient(), deadline);
     }
 
-    private Optional<String> findGoverningFile(CallDeadline deadline) {
+    private Optional<String> findGoverningFile(CallDeadline deadline, Duration timeout) {
         return MemberPoll.collectReports(
                         admin,
                         0,
-                        deadline.remainingAtMost(MemberPoll.TIMEOUT.multipliedBy(2))
-                                .dividedBy(2))
+                        deadline.remainingAtMost(timeout.multipliedBy(2)).dividedBy(2))
                 .governingRulesFile();
     }
 

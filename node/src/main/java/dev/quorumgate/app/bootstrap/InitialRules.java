@@ -2,6 +2,9 @@ package dev.quorumgate.app.bootstrap;
 
 import dev.quorumgate.app.wiring.RulesFileSync;
 import dev.quorumgate.gateway.rules.RulesFile;
+import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.DataLayout;
 import dev.quorumgate.storage.directory.DurableFile;
@@ -22,13 +25,9 @@ public final class InitialRules {
 
     private InitialRules() {}
 
-    /** Returns whether this is the node's first start, or it has been stopped before its rules applied. */
-    public static boolean isPending(Path storage, Optional<DataDirectory.Identity> identity) {
-        return !DataLayout.hasNodeData(storage)
-                || Files.exists(DataLayout.rulesPendingFile(storage))
-                || identity.filter(each ->
-                                each.origin() == DataDirectory.Identity.Origin.RESTORED && !each.hasParticipated())
-                        .isPresent();
+    /** Returns whether the node is new or restored, or has been stopped before its rules applied. */
+    public static boolean isPending(Path storage) {
+        return !DataLayout.hasNodeData(storage) || Files.exists(DataLayout.rulesPendingFile(storage));
     }
 
     /**
@@ -38,7 +37,7 @@ public final class InitialRules {
      */
     public static boolean prepare(Optional<RulesFile> file, DataDirectory directory) throws IOException {
         Path marker = DataLayout.rulesPendingFile(directory.path());
-        if (file.isEmpty() || !isPending(directory.path(), directory.readIdentity())) {
+        if (file.isEmpty() || !isPending(directory.path())) {
             Files.deleteIfExists(marker);
             return false;
         }
@@ -51,11 +50,10 @@ public final class InitialRules {
     public static void await(RulesFileSync sync, NodeIdentity identity, Consumer<String> progress)
             throws IOException, InterruptedException {
         Optional<String> reported = Optional.empty();
-        while (identity.get().origin() != DataDirectory.Identity.Origin.JOINED) {
-            Optional<String> reason = sync.findWaitReason();
-            if (reason.isEmpty()) {
-                break;
-            }
+        if (identity.get().origin() != DataDirectory.Identity.Origin.JOINED) {
+            sync.startWaiting();
+        }
+        for (Optional<String> reason = sync.findWaitReason(); reason.isPresent(); reason = sync.findWaitReason()) {
             if (!reason.equals(reported)) {
                 progress.accept(reason.get());
             }
@@ -64,5 +62,11 @@ public final class InitialRules {
         }
         Files.deleteIfExists(DataLayout.rulesPendingFile(identity.directory()));
         DurableFile.sync(identity.directory());
+    }
+
+    /** Returns an empty view with the file's rules, by which a waiting node authorizes and parses requests. */
+    public static StateView provisionalView(RulesFile file) {
+        return CommandExecutor.dryRun(StateView.EMPTY, new Command.SetRules(file.lastValidRules()))
+                .next();
     }
 }

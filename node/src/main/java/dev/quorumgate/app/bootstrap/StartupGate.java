@@ -39,7 +39,8 @@ public final class StartupGate {
                 () -> log.append(command, waited, isWanted), timeout.minus(waited), NotAppendedException::new);
     }
 
-    public StateReader wrap(StateReader reader, Duration timeout) {
+    /** Wraps a reader. While the gate is closed, its latest view is {@code provisionalView}. */
+    public StateReader wrap(StateReader reader, Supplier<StateView> provisionalView, Duration timeout) {
         return new StateReader() {
             @Override
             public CompletableFuture<StateView> readLinearizable() {
@@ -53,7 +54,7 @@ public final class StartupGate {
 
             @Override
             public StateView latestView() {
-                return reader.latestView();
+                return opened.isDone() ? reader.latestView() : provisionalView.get();
             }
         };
     }

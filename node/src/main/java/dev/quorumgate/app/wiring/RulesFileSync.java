@@ -46,7 +46,9 @@ public final class RulesFileSync {
     /** Why the file differs from the stored rules, or null if it does not. */
     private volatile @Nullable Difference difference;
 
-    private volatile boolean isCurrent;
+    /** Whether the node serves no clients until the stored rules equal the file of a majority. */
+    private volatile boolean isWaiting;
+
     private OptionalLong agreedAtNanos = OptionalLong.empty();
 
     private record Difference(long sinceNanos, String reason, boolean doFilesGovern) {}
@@ -68,8 +70,7 @@ public final class RulesFileSync {
     /** Applies this node's file if it differs from the stored rules, and a majority has it. */
     public void run(Cluster cluster) {
         RulesFile.Content content = file.content().orElse(null);
-        if (content == null || isStored(content, cluster.reader.latestView())) {
-            isCurrent = content != null;
+        if (content == null || (!isWaiting && isStored(content, cluster.reader.latestView()))) {
             difference = null;
             agreedAtNanos = OptionalLong.empty();
             return;
@@ -78,13 +79,14 @@ public final class RulesFileSync {
             // The version must be read before the reports, so that any later change makes this one fail.
             StateView view = cluster.reader.readLinearizable().get();
             ClusterView members = cluster.reports.get().get();
-            isCurrent = members.agreesOnRulesFile(
-                    RulesFile.hash(view.rules().document().text()));
+            if (members.agreesOnRulesFile(RulesFile.hash(view.rules().document().text()))) {
+                isWaiting = false;
+            }
             if (!members.agreesOnRulesFile(content.hash())) {
                 agreedAtNanos = OptionalLong.empty();
                 recordDifference(
                         "no majority of the voters has it: " + describeFiles(members, content),
-                        members.governingRulesFile().isPresent());
+                        isWaiting || members.governingRulesFile().isPresent());
             } else if (!isStored(content, view) && view.backlog().rules().isEmpty() && isMyTurn(members)) {
                 Actor actor = new Actor("(rules file)", file.path().toString());
                 cluster.applier
@@ -99,10 +101,14 @@ public final class RulesFileSync {
         }
     }
 
+    public void startWaiting() {
+        isWaiting = true;
+    }
+
     /** Returns why a new node must not serve clients yet, or empty once the rules of the files apply. */
     public Optional<String> findWaitReason() {
         Difference current = difference;
-        return isCurrent
+        return !isWaiting
                 ? Optional.empty()
                 : Optional.of("waiting for the rules in '" + file.path() + "' to apply"
                         + file.problem()

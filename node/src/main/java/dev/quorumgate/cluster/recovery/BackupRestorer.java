@@ -220,6 +220,7 @@ public final class BackupRestorer {
         requireEmptyTarget(target);
         try (DataDirectory directory = DataDirectory.open(target)) {
             writeRaftStorage(target);
+            DurableFile.replace(DataLayout.rulesPendingFile(target), new byte[0]);
             directory.writeIdentity(newIdentity().withRaftMetadata());
         }
     }

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.common.text.Sha256;
 import dev.quorumgate.common.tls.BoundedFileReader;
+import dev.quorumgate.state.rules.Rules;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ public final class RulesFile {
     private boolean isSettled;
     private volatile Optional<Content> content = Optional.empty();
     private volatile Optional<String> problem = Optional.empty();
+    private volatile Rules lastValidRules = Rules.NONE;
 
     public RulesFile(Path path) {
         this.path = path.toAbsolutePath();
@@ -41,6 +43,11 @@ public final class RulesFile {
     /** Returns the last content that has settled, or empty if it is invalid or there is none yet. */
     public Optional<Content> content() {
         return content;
+    }
+
+    /** Returns the rules that {@link #poll} or {@link #requireValid} has last accepted. */
+    public Rules lastValidRules() {
+        return lastValidRules;
     }
 
     /** Returns why the last content that has settled is invalid. */
@@ -90,7 +97,7 @@ public final class RulesFile {
     private Optional<String> findProblem(Reading reading) {
         try {
             if (reading.text.isPresent()) {
-                RulesParser.parse(reading.text.get());
+                lastValidRules = RulesParser.parse(reading.text.get());
             }
             return reading.error;
         } catch (InvalidRulesException e) {

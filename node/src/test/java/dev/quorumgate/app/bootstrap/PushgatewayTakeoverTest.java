@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.NotAppendedException;
-import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.SampleReport;
@@ -193,7 +192,7 @@ class PushgatewayTakeoverTest {
         CompletableFuture<Outcome> write =
                 gate.wrap((CommandLog) log, Duration.ofMinutes(1)).append(new Command.Wipe());
         CompletableFuture<StateView> read =
-                gate.wrap((StateReader) log, Duration.ofMinutes(1)).readLinearizable();
+                gate.wrap(log, () -> StateView.EMPTY, Duration.ofMinutes(1)).readLinearizable();
 
         assertThatThrownBy(gate.wrap((CommandLog) log, Duration.ZERO).append(new Command.Wipe())::join)
                 .hasCauseInstanceOf(NotAppendedException.class)

@@ -49,17 +49,31 @@ class RulesFileSyncTest {
             same other other  | 0 | has another file
             same invalid down | 0 | has no valid file
             same none none    | 0 | ''
+            same none down    | 0 | does not respond
             """)
     void appliesOnlyTheFileOfAMajority(String files, long version, String alarm) {
         runFor(Duration.ofSeconds(10), files);
         assertThat(cluster.latestView().rules().version()).isEqualTo(version);
-        assertThat(sync.findWaitReason().isEmpty()).isEqualTo(version == 1);
         assertThat(sync.findProblem()).isEmpty();
 
         runFor(RulesFileSync.DIFFERENCE_MAX, files);
 
         assertThat(sync.findProblem().orElse("")).contains(alarm);
         assertThat(sync.findProblem().isEmpty()).isEqualTo(alarm.isEmpty());
+    }
+
+    @Test
+    void newNodeWaitsForMajorityEvenIfItsFileEqualsTheStoredRules() {
+        cluster.replica.run(TestRules.set(TEXT));
+        sync.startWaiting();
+
+        runFor(RulesFileSync.DIFFERENCE_MAX.plusSeconds(5), "same none none");
+        assertThat(sync.findWaitReason()).get().asString().contains("lacks the flag");
+        assertThat(sync.findProblem()).isPresent();
+
+        runFor(Duration.ofSeconds(2), "same same none");
+        assertThat(sync.findWaitReason()).isEmpty();
+        assertThat(sync.findProblem()).isEmpty();
     }
 
     @Test
