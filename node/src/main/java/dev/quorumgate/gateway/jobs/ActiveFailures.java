@@ -136,11 +136,19 @@ final class ActiveFailures {
 
     /** Counts consecutive failures including those of deleted groups, which a job may delete before each run. */
     private static int countWithDeleted(CheckRuns check, RunResult last) {
-        List<RunResult> results = new ArrayList<>(check.results());
-        results.removeIf(
-                each -> each.source() != last.source() || !hostOf(each, check).equals(hostOf(last, check)));
-        boolean hasDeleted = check.check().hasGroupWith(GroupRuns.Presence.DELETED);
-        return hasDeleted ? countTrailingFailures(RunResult.mergeOverlapping(results, check.policy())) : 0;
+        Set<GroupingKey> deleted = check.check().groups().stream()
+                .filter(group -> group.presence() == GroupRuns.Presence.DELETED)
+                .map(GroupRuns::key)
+                .collect(Collectors.toSet());
+        List<RunResult> results = check.results().stream()
+                .filter(each -> each.affectsState() || deleted.contains(each.key()))
+                .filter(each ->
+                        each.source() == last.source() && hostOf(each, check).equals(hostOf(last, check)))
+                .toList();
+        return deleted.isEmpty()
+                ? 0
+                : countTrailingFailures(
+                        RunResult.mergeOverlapping(extendContainerRuns(results, check), check.policy()));
     }
 
     private static PeerResults summarizePeers(List<CheckRuns> checks, RunResult.Source source, JobPolicy policy) {

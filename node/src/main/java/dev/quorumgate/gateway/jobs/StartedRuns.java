@@ -68,9 +68,8 @@ final class StartedRuns {
         JobPolicy policy = check.policy();
         return JobRunCounters.findConfiguredLimit(
                         group.key(), policy.pingSettings(), job.rules(), SelectorMatcher.DIRECT)
-                // Automatic grouping may have merged groups that do different work.
+                // A check may have merged groups that do different work.
                 .or(() -> PingHistory.findLongestRecentSuccess(Stream.of(group.pings()))
-                        .filter(any -> policy.usesAutomaticGrouping())
                         .map(longest -> job.runCounters().learnLimit(Optional.of(longest))))
                 .orElseGet(defaultLimit);
     }

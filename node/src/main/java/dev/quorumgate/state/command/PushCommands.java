@@ -238,8 +238,7 @@ public final class PushCommands {
             }
         }
         if (name.indexOf(0) >= 0) {
-            errors.add(() ->
-                    "metric family " + GoQuote.quote(name) + " has NUL in its name, which Prometheus cannot scrape");
+            errors.add(() -> "metric family " + name.replace("\0", "\\x00") + " has NUL in its name, which Prometheus cannot scrape");
         }
         if (ReservedFamilies.hasReservedPrefix(name)) {
             errors.add(() -> "metric family " + name + " is reserved: names that begin with " + ReservedFamilies.PREFIX

@@ -26,6 +26,13 @@ final class PushSizeCheck {
      * @throws LimitExceededException if the push is too large; the message names the first limit that it exceeds
      */
     static void check(GroupingKey key, List<PushedFamily> families, PushLimits limits) throws LimitExceededException {
+        // Not checked when the key is parsed, so that a stored group with such a key can still be deleted.
+        for (Label label : key.labels()) {
+            if (label.name().indexOf(0) >= 0) {
+                throw new LimitExceededException(
+                        "the grouping key has NUL in a label name, which Prometheus cannot scrape");
+            }
+        }
         if (!limits.equals(PushLimits.UNLIMITED)) {
             new PushSizeCheck(key, limits).check(families);
         }

@@ -94,11 +94,14 @@ public record PingHistory(List<Run> finishedRuns, List<Start> openStarts, String
                 .filter(run ->
                         (Run.isClientRunId(run.id()) ? run.id() : 0) == start.id && run.timeNanos() <= start.timeNanos)
                 .toList();
-        long delayMax = start.id == 0 ? RETRY_NANOS : LATE_START_NANOS;
-        return sameId.stream()
-                .skip(Math.max(0, sameId.size() - 1))
-                .anyMatch(run -> start.timeNanos - run.startOrEndNanos() < delayMax
-                        && (run.startNanos() == 0 || (start.id != 0 && sameId.size() == 1)));
+        if (sameId.isEmpty()) {
+            return false;
+        }
+        Run last = sameId.get(sameId.size() - 1);
+        long delay = start.timeNanos - last.startOrEndNanos();
+        return last.startNanos() == 0
+                ? delay < (start.id == 0 ? RETRY_NANOS : LATE_START_NANOS)
+                : start.id != 0 && sameId.size() == 1 && delay < SMALL_ID_RETRY_NANOS;
     }
 
     private long countRunsAfter(Start start) {

@@ -8,6 +8,7 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.point;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.util.JsonFormat;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -15,12 +16,15 @@ import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import dev.quorumgate.metrics.sum.CumulativeToDelta;
+import dev.quorumgate.state.command.PushCommands;
+import dev.quorumgate.state.command.PushPolicy;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.metrics.v1.Metric;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -65,6 +69,13 @@ class SilentLossTest {
             total += CumulativeToDelta.decodeValue(sum.value()).getGauge().getValue();
         }
         assertThat(total < 3 * series).isEqualTo(isIncomplete);
+    }
+
+    @Test
+    void rejectsGroupingKeyThatPrometheusCannotScrape() {
+        GroupingKey key = GroupingKey.of(Map.of("job", "etl", "a\0", "x"));
+
+        assertThatThrownBy(() -> PushCommands.checkKey(key, PushPolicy.CHECKED)).hasMessageContaining("NUL");
     }
 
     @Test

@@ -62,14 +62,6 @@ public final class ClusterIdCheck implements AutoCloseable {
                         .collect(Collectors.joining("; ", "the endpoints belong to different clusters: ", "")));
     }
 
-    /** Fails the command if the endpoints belong to different clusters. */
-    public void requireOneCluster() throws InterruptedException {
-        Optional<String> mismatch = findMismatch();
-        if (mismatch.isPresent()) {
-            throw new CliException(ExitCode.FAILED, mismatch.get() + "\n" + ADVICE);
-        }
-    }
-
     /** Returns whether the responding node has formed or joined a cluster. */
     public static boolean hasCluster(StatusReply status) {
         return status.getMembersList().stream().anyMatch(row -> row.getReport().getRole() != Role.WAITING);

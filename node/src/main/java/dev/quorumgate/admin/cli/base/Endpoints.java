@@ -326,4 +326,14 @@ public final class Endpoints implements AutoCloseable {
         }
         return new CliException(code, message.toString());
     }
+
+    /** Fails the command if the endpoints belong to different clusters. */
+    public void requireOneCluster() throws InterruptedException {
+        try (ClusterIdCheck check = startClusterIdCheck()) {
+            Optional<String> mismatch = check.findMismatch();
+            if (mismatch.isPresent()) {
+                throw new CliException(ExitCode.FAILED, mismatch.get() + "\n" + ClusterIdCheck.ADVICE);
+            }
+        }
+    }
 }

@@ -1,7 +1,6 @@
 package dev.quorumgate.admin.cli.status;
 
 import dev.quorumgate.admin.cli.base.CliException;
-import dev.quorumgate.admin.cli.base.ClusterIdCheck;
 import dev.quorumgate.admin.cli.base.DurationConverter;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
@@ -46,18 +45,12 @@ public final class HealthCommand extends OnlineCommand {
 
     @Override
     protected ExitCode run(Endpoints endpoints) throws InterruptedException {
-        try (ClusterIdCheck clusterIds = endpoints.startClusterIdCheck()) {
-            return awaitHealth(endpoints, clusterIds);
-        }
-    }
-
-    private ExitCode awaitHealth(Endpoints endpoints, ClusterIdCheck clusterIds) throws InterruptedException {
         long deadline = System.nanoTime() + wait.orElse(Duration.ZERO).toNanos();
         while (true) {
             boolean isLastAttempt = System.nanoTime() - deadline >= 0;
             Optional<HealthReply> reply = fetchHealth(endpoints, isLastAttempt);
             if (reply.isPresent() && (isLastAttempt || toExitCode(reply.get()) == ExitCode.DONE)) {
-                clusterIds.requireOneCluster();
+                endpoints.requireOneCluster();
                 printHealth(reply.get(), toExitCode(reply.get()));
                 return toExitCode(reply.get());
             }

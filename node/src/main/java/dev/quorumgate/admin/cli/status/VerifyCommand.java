@@ -1,6 +1,5 @@
 package dev.quorumgate.admin.cli.status;
 
-import dev.quorumgate.admin.cli.base.ClusterIdCheck;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineCommand;
@@ -34,15 +33,12 @@ public final class VerifyCommand extends OnlineCommand {
         if (differencesMax < 1) {
             throw usageError("--differences: expected a number of at least 1, got " + differencesMax);
         }
-        VerifyReply reply;
-        try (ClusterIdCheck clusterIds = endpoints.startClusterIdCheck()) {
-            reply = endpoints
-                    .stub()
-                    .verify(VerifyRequest.newBuilder()
-                            .setDifferencesMax(differencesMax)
-                            .build());
-            clusterIds.requireOneCluster();
-        }
+        VerifyReply reply = endpoints
+                .stub()
+                .verify(VerifyRequest.newBuilder()
+                        .setDifferencesMax(differencesMax)
+                        .build());
+        endpoints.requireOneCluster();
         printReport(buildReport(reply));
         if (!reply.getEqual() && reply.getDifferencesCount() > 0) {
             printMessage("replace the member that differs from the majority: quorumgate member replace");
