@@ -2,7 +2,6 @@ package dev.quorumgate.state.command;
 
 import dev.quorumgate.common.text.CodePointOrder;
 import dev.quorumgate.common.text.Utf16;
-import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -238,7 +237,8 @@ public final class PushCommands {
             }
         }
         if (name.indexOf(0) >= 0) {
-            errors.add(() -> "metric family " + name.replace("\0", "\\x00") + " has NUL in its name, which Prometheus cannot scrape");
+            errors.add(() -> "metric family " + name.replace("\0", "\\x00")
+                    + " has NUL in its name, which Prometheus cannot scrape");
         }
         if (ReservedFamilies.hasReservedPrefix(name)) {
             errors.add(() -> "metric family " + name + " is reserved: names that begin with " + ReservedFamilies.PREFIX
