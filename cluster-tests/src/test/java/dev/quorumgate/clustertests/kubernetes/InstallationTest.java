@@ -91,6 +91,39 @@ class InstallationTest {
     }
 
     @Test
+    void deniesSumsAndExpiresByValuesAloneAndReloadsRulesWithoutRestart(TestRun run) throws Exception {
+        Kubernetes cluster = Kubernetes.start(run, 1);
+        Path rules = Files.writeString(run.directory("rules").resolve("rules.yml"), """
+                rules: [{match: 'job="sum"', aggregate: true}, {match: 'job="brief"', expire_after: 1s}]
+                access: [{user: batch, match: 'job=~"sum|brief"', may: push}, {user: batch, may: scrape}]
+                """);
+        List<String> install = Kubernetes.guideCommands("Install");
+        cluster.run(String.join(" && ", install.subList(0, 3))
+                + " --values=docker/helm/quorumgate/examples/password.yaml --set-file rules=" + rules);
+        cluster.awaitRollout();
+        String curl = "kubectl exec quorumgate-0 -- curl -sS -u batch:change-me http://localhost:9091/metrics";
+        String push = curl + "/job/%s -o /dev/null -w '%%{http_code}' --data-binary $'calls_total 1\\n'";
+        String pods = "kubectl get pod -o 'jsonpath={..metadata.uid} {..restartCount}'";
+        String podsBefore = cluster.run(pods);
+
+        assertThat(cluster.run(push.formatted("other"))).isEqualTo("403");
+        for (String job : List.of("sum", "sum", "brief")) {
+            assertThat(cluster.run(push.formatted(job))).isEqualTo("200");
+        }
+        awaitOutput(
+                cluster,
+                curl + " | grep ^calls_total | paste -s | sed 's/^/only /'",
+                "only calls_total{instance=\"\",job=\"sum\"} 2\n");
+
+        Files.writeString(rules, Files.readString(rules).replace("sum|brief", "sum|other"));
+        cluster.helmUpgrade("--set-file rules=" + rules);
+        await().atMost(Duration.ofMinutes(3))
+                .pollInterval(Duration.ofSeconds(1))
+                .until(() -> cluster.run(push.formatted("other")).equals("200"));
+        assertThat(cluster.run(pods)).isEqualTo(podsBefore);
+    }
+
+    @Test
     void helmAdoptsPlainManifest(TestRun run) throws Exception {
         Kubernetes cluster = Kubernetes.start(run, 3);
         cluster.run("sed -n 's/^#   //p' docker/kubernetes/quorumgate.yaml | grep -v 'kubectl exec' | bash -e");
