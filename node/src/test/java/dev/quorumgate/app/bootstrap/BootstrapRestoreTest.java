@@ -19,7 +19,7 @@ class BootstrapRestoreTest {
         Path leftover = Files.createDirectories(DataLayout.restoreWorkDirectory(storage));
         try (DataDirectory directory = DataDirectory.open(storage)) {
             assertThatThrownBy(() -> BootstrapRestore.cleanUpInterruptedRestore(
-                            NodeConfigReader.read(List.of(), Map.of()), directory))
+                            NodeConfigReader.read(List.of("--storage.path=" + storage), Map.of()), directory))
                     .hasMessageContaining("was interrupted; repeat it");
             assertThat(leftover).exists();
 

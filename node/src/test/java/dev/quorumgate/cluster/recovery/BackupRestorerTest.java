@@ -78,7 +78,7 @@ class BackupRestorerTest {
         assertThat(TestStateViews.dump(loadRestoredState(restorer, stored))).isEqualTo(TestStateViews.dump(stored));
         try (Stream<Path> paths = Files.list(storage)) {
             assertThat(paths.map(each -> each.getFileName().toString()))
-                    .containsExactlyInAnyOrder("identity", "lock", "raft");
+                    .containsExactlyInAnyOrder("identity", "lock", "raft", "rules-pending");
         }
     }
 
@@ -162,7 +162,7 @@ class BackupRestorerTest {
         assertThatThrownBy(() -> BackupRestorer.forClusterMember(file, storage, "n2", TWO_MEMBERS)
                         .run())
                 .isInstanceOf(RefusedForSafetyException.class)
-                .hasMessageContaining("'" + storage + "' is not empty, it has identity, raft;");
+                .hasMessageContaining("'" + storage + "' is not empty, it has identity, raft, rules-pending;");
         assertThat(readIdentity(storage)).isEqualTo(before);
     }
 
