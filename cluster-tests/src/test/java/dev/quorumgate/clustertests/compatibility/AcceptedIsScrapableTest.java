@@ -14,6 +14,7 @@ import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.proto.client.MetricType;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -107,7 +108,7 @@ class AcceptedIsScrapableTest {
     }
 
     private List<String> findRejectedScrapes(TestRun run) throws Exception {
-        HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 1000);
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 1000);
         server.createContext("/", exchange -> {
             HttpResponse<byte[]> scrape = scrapes.get(
                     Integer.parseInt(exchange.getRequestURI().getPath().substring(1)));

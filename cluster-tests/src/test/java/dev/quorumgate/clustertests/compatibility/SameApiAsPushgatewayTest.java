@@ -239,6 +239,8 @@ class SameApiAsPushgatewayTest {
     private static String normalizeResponse(Response response) {
         TreeMap<String, List<String>> headers = new TreeMap<>(response.headers().map());
         headers.keySet().removeAll(List.of("content-length", "transfer-encoding", "date"));
+        // The status also identifies the cluster, so that "import" recognizes its own.
+        headers.keySet().removeAll(List.of("quorumgate-cluster-id", "quorumgate-node"));
         String text = response.text().startsWith("{")
                 ? response.text().substring(0, 27)
                 : response.text().lines().findFirst().orElse("");

@@ -124,6 +124,7 @@ class RulesFileClusterTest {
     }
 
     @Test
+    @Tag("long")
     void importsPersistenceFileBeforeLimitsApply() throws Exception {
         write("n1", "rules: [{match: '{}', max_series: 1}]");
 
