@@ -50,14 +50,16 @@ final class DrainCalls {
                 MemberPoll.collectReports(admin, deadline),
                 admin.self(),
                 request.getForceClusterId().equals(admin.clusterId()));
-        boolean isStopping =
-                request.getBeforeStop() && peers.view().configuration().voters().size() > 1;
+        boolean isSingleNode = peers.view().configuration().voters().size() == 1;
+        boolean isStopping = request.getBeforeStop() && !isSingleNode;
         if (!peers.hasReadyPeer() && !peers.isForced() && !isStopping) {
             throw new UnsafeOperationException(
                     admin.self().name()
                             + " is the last ready member that is not drained: clients could not use any node",
                     Optional.empty(),
-                    "repair the other members first: quorumgate status",
+                    isSingleNode
+                            ? "stop a single node without draining it; pushes fail until it is back"
+                            : "repair the other members first: quorumgate status",
                     true);
         }
         return request.getBeforeStop()

@@ -9,6 +9,7 @@ import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.StopPermission;
+import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.proto.admin.NodeReport.StopState;
 import dev.quorumgate.proto.admin.SetDrainedReply;
 import dev.quorumgate.proto.admin.SetDrainedReply.Stop;
@@ -232,7 +233,11 @@ class SafeStopCheckTest {
     void stoppingSingleNodeRequiresForce() throws Exception {
         createCluster(1);
 
-        assertThatThrownBy(() -> requestStop("n1")).hasMessageContaining("the last ready member");
+        assertThatThrownBy(() -> requestStop("n1"))
+                .hasMessageContaining("the last ready member")
+                .isInstanceOfSatisfying(
+                        UnsafeOperationException.class,
+                        e -> assertThat(e.suggestedAlternative()).contains("without draining"));
         assertThat(callSetDrained(stopRequest("n1").setForceClusterId(cluster.clusterId()))
                         .getStop())
                 .isEqualTo(Stop.SAFE);
