@@ -34,6 +34,9 @@ public final class RulesFileSync {
     /** How long a file may differ from the cluster's rules. Kubernetes takes up to 90 s to update a ConfigMap. */
     static final Duration DIFFERENCE_MAX = Duration.ofMinutes(2);
 
+    /** The same for a node that serves no clients meanwhile. */
+    static final Duration WAITING_DIFFERENCE_MAX = Duration.ofSeconds(10);
+
     /** How long a follower leaves a change to the leader, so that the audit log has it only once. */
     static final Duration FOLLOWER_DELAY = Duration.ofSeconds(3);
 
@@ -123,12 +126,13 @@ public final class RulesFileSync {
      * alarm would stop the rolling restart that adds the flag.
      */
     public Optional<String> findProblem() {
+        Duration allowed = isWaiting ? WAITING_DIFFERENCE_MAX : DIFFERENCE_MAX;
         return file.problem()
                 .map(problem -> "the cluster keeps its rules: "
                         + problem.lines().findFirst().orElse(""))
                 .or(() -> Optional.ofNullable(difference)
                         .filter(each ->
-                                each.doFilesGovern && nanoTime.getAsLong() - each.sinceNanos > DIFFERENCE_MAX.toNanos())
+                                each.doFilesGovern && nanoTime.getAsLong() - each.sinceNanos > allowed.toNanos())
                         .map(this::describe));
     }
 

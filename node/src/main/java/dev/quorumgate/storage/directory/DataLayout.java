@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public final class DataLayout {
     /** The advice that error messages give operators for an unusable snapshot. */
     public static final String SNAPSHOT_REMEDY =
-            "Stop another member that is up to date, delete the directory 'raft/*/sm' here, copy that directory and the file 'raft/*/current/raft-meta.conf' from the other member, and start both. To keep the other members running, start this node with an empty data directory and --cluster.join added to its flags instead, and replace the old member with it: quorumgate member replace";
+            "Start this node with an empty data directory and --cluster.join=HOST[:ADMINPORT] of another member added to its flags, and run: quorumgate member replace NAME, with its name. The alternative stops a cluster of three until both nodes are back. Stop another member that is up to date, delete the directory 'raft/*/sm' here, copy that directory and the file 'raft/*/current/raft-meta.conf' from the other member, and start both";
 
     static final String IDENTITY = "identity";
     static final String RAFT = "raft";

@@ -67,7 +67,7 @@ class RulesFileSyncTest {
         cluster.replica.run(TestRules.set(TEXT));
         sync.startWaiting();
 
-        runFor(RulesFileSync.DIFFERENCE_MAX.plusSeconds(5), "same none none");
+        runFor(RulesFileSync.WAITING_DIFFERENCE_MAX.plusSeconds(5), "same none none");
         assertThat(sync.findWaitReason()).get().asString().contains("lacks the flag");
         assertThat(sync.findProblem()).isPresent();
 

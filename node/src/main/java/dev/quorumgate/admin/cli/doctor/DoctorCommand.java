@@ -107,7 +107,7 @@ public final class DoctorCommand extends OnlineCommand {
         }
         clusterIds
                 .findMismatch()
-                .ifPresent(mismatch -> findings.addError("endpoints", "", mismatch, ClusterIdCheck.ADVICE));
+                .ifPresent(mismatch -> findings.addError("endpoints", "--endpoints", mismatch, ClusterIdCheck.ADVICE));
         List<X509Certificate> caCerts =
                 httpCaCerts == null ? List.of() : readCertificates("--http-ca-file", httpCaCerts);
         HttpCheck http =
