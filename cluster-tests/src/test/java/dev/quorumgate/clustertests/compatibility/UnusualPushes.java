@@ -51,6 +51,7 @@ final class UnusualPushes {
             List.of(0L, -1L, 1_700_000_000L, 253_402_300_800L, Long.MAX_VALUE, Long.MIN_VALUE);
 
     /** An HTTP request. */
+    @SuppressWarnings("ArrayRecordComponent") // never changed or compared
     record Push(String path, String contentType, byte[] body) {}
 
     private final Random random;

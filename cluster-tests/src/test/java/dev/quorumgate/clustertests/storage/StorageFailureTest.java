@@ -186,7 +186,7 @@ class StorageFailureTest {
                 .last()
                 .asString()
                 .startsWith("quorumgate serve: snapshot '" + victim.storage())
-                .contains("is damaged", "start this node with an empty data directory", "quorumgate member replace");
+                .contains("is damaged", "Start this node with an empty data directory", "quorumgate member replace");
         replaceWithEmptyNode(cluster, victim);
         load.awaitMorePushes(PUSHES);
         scenario.stopAndVerify();
