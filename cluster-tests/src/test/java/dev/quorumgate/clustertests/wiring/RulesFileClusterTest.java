@@ -85,7 +85,7 @@ class RulesFileClusterTest {
 
         assertThat(n3.gateway().push("/job/other", INCREMENT).status()).isEqualTo(403);
         assertThat(versionOf(cli)).isEqualTo(2);
-        assertThat(Exposition.parse(Nodes.scrape(n3)).valueOf("calls_total")).isEqualTo(total + 2);
+        assertThat(Exposition.parse(Nodes.scrape(n3)).valueOf("calls_total")).isEqualTo(total + 2.0);
         assertThat(cluster.allNodes().stream().flatMap(node -> node.log().lines().stream()))
                 .anyMatch(line -> line.contains("action=rules user=\"(rules file)\"") && line.contains("result=done"));
     }
