@@ -17,6 +17,7 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.programs.Pushgateway;
 import dev.quorumgate.clustertests.harness.shipped.ComposedCluster;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
@@ -270,8 +271,10 @@ class UpgradeTest {
         // The old member could not apply these commands.
         assertThat(voter.gateway().get("/ping/job/j/1").status()).isEqualTo(503);
         assertThat(voter.gateway().push("/job/j", "m one\n").status()).isEqualTo(400);
+        Gateway pushgateway = Pushgateway.start(run);
+        assertThat(pushgateway.push("/job/old", "calls_total 1\n").status()).isEqualTo(200);
         assertThat(Cli.of(run, List.of(voter.address().admin()))
-                        .run("import", voter.gateway().url(), "--add-to-totals")
+                        .run("import", pushgateway.url(), "--add-to-totals")
                         .err())
                 .contains("needs a newer version on n2");
         assertThat(nonVoter.gateway().push("/job/j", "m 1\n").status()).isEqualTo(200);
