@@ -17,7 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 
-/** Generates seeded pushes in every input format, with names, values and encodings at the edge of what is valid. */
+/** Generates seeded pushes in every input format, with edge cases for names, values and encodings. */
 final class UnusualPushes {
     private static final List<String> NAMES = List.of(
             "m",

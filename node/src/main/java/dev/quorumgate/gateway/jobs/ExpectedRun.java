@@ -175,7 +175,7 @@ record ExpectedRun(
                     .orElseThrow());
             from = Math.max(lastRun, sinceSeconds);
         } else if (lastRun == 0) {
-            // The rule may be much older than these checks, so their first start stands in for the last run.
+            // The rule may be much older than these checks, so the schedule counts from their first start.
             from = checks.stream()
                     .flatMap(check -> check.startedRuns().firstStart().stream())
                     .mapToLong(start -> Math.max(start.getEpochSecond(), appliedAt))
