@@ -83,6 +83,20 @@ class ClusterViewTest {
     }
 
     @Test
+    void ignoresLeadersLagForMemberThatHasNotRespondedInItsTerm() {
+        ClusterView view = viewOf(
+                leader().commitIndex(40)
+                        .withFollower("n1", 41, Duration.ofSeconds(3))
+                        .withFollower("n3", 41, Duration.ofSeconds(3)),
+                SampleReport.of("n1").commitIndex(40).appliedIndex(38));
+
+        List<StatusReply.Row> rows = view.buildStatusRows(leader().build());
+
+        assertThat(rows.get(0).getLagEntries()).as("from its own report").isEqualTo(2);
+        assertThat(rows.get(2).getLagEntries()).as("unknown").isEqualTo(-1);
+    }
+
+    @Test
     void memberThatLacksOneOverdueEntryIsUnhealthy() {
         ClusterView view = viewOf(
                 leader().overdueIndex(40),
