@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -219,6 +220,20 @@ class CliStreamsTest {
                 .isEqualTo(1);
         Files.setLastModifiedTime(empty, FileTime.from(Instant.EPOCH));
         InProcessCli.OFFLINE.runChecked("backup", "verify", backups);
+    }
+
+    @Test
+    void namesTruncatedBackupOfDirectory(TestRun run) throws Exception {
+        Path backups = run.directory("truncated");
+        byte[] whole = Files.readAllBytes(Fixtures.BACKUP);
+        Files.write(backups.resolve("monday.qgb"), Arrays.copyOf(whole, whole.length - 1));
+
+        for (String verb : List.of("verify", "inspect")) {
+            Cli.Result result = InProcessCli.OFFLINE.run("backup", verb, backups);
+
+            assertThat(result.exitCode()).isEqualTo(1);
+            assertThat(result.err()).contains("monday.qgb': the backup is damaged");
+        }
     }
 
     @Test

@@ -26,7 +26,7 @@ public final class BackupInspectCommand extends CliCommand {
         if (printsRules) {
             out().print(BackupFile.readGroups(file, group -> {}).rest().rules());
         } else {
-            printReport(BackupReport.of(file, BackupFile.inspect(file)));
+            printReport(BackupReport.of(file, BackupResolver.read(file, BackupFile::inspect)));
         }
         return ExitCode.DONE;
     }

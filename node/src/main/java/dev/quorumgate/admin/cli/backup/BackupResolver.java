@@ -2,9 +2,11 @@ package dev.quorumgate.admin.cli.backup;
 
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.cluster.recovery.BackupFile;
 import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupReader;
+import dev.quorumgate.storage.backup.CorruptBackupException;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -74,6 +76,20 @@ public final class BackupResolver {
                             + describeNewestPerCluster(backups));
         }
         return backups.get(0).file;
+    }
+
+    /** Reads a backup file. */
+    interface Reader {
+        BackupFile.Metadata read(Path file) throws IOException;
+    }
+
+    /** Reads a resolved file, and names it if it is corrupt, because the user may have given only its directory. */
+    static BackupFile.Metadata read(Path file, Reader reader) throws IOException {
+        try {
+            return reader.read(file);
+        } catch (CorruptBackupException e) {
+            throw new IOException("'" + file + "': " + e.getMessage(), e);
+        }
     }
 
     /** Fails if the directory has an unreadable backup that was not modified before the given one. */

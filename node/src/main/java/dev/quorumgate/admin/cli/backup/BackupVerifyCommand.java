@@ -25,7 +25,8 @@ public final class BackupVerifyCommand extends CliCommand {
         if (Files.isDirectory(path)) {
             BackupResolver.requireNoNewerUnreadable(path, file);
         }
-        printReport(BackupReport.of(file, BackupFile.verify(file)).addField("intact", Cell.of(true, "yes")));
+        printReport(BackupReport.of(file, BackupResolver.read(file, BackupFile::verify))
+                .addField("intact", Cell.of(true, "yes")));
         return ExitCode.DONE;
     }
 }
