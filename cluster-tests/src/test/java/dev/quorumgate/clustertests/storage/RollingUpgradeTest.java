@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /**
  * Goal: a rolling upgrade from any of the log formats 7 to 11 fails no request, applies each request exactly once, and
@@ -44,9 +44,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RollingUpgradeTest {
     private static final String LAST_FORMAT_7_REVISION = "c7911ca1";
     private static final String FORMAT_8_REVISION = "86159b39";
-    private static final String FORMAT_9_REVISION = "dd6894be";
-    private static final String FORMAT_10_REVISION = "98b25ce8";
     private static final String FORMAT_11_REVISION = "18da7918";
+    static final List<String> REVISIONS =
+            List.of(LAST_FORMAT_7_REVISION, FORMAT_8_REVISION, "dd6894be", "98b25ce8", FORMAT_11_REVISION);
     private static final String NEWEST_FORMAT = "the cluster uses log format " + LogFormat.NEWEST;
     private static final int REQUESTS_PER_PHASE = 40;
     private static final int DELTA = 1;
@@ -64,14 +64,7 @@ class RollingUpgradeTest {
     private volatile boolean isStopping;
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                LAST_FORMAT_7_REVISION,
-                FORMAT_8_REVISION,
-                FORMAT_9_REVISION,
-                FORMAT_10_REVISION,
-                FORMAT_11_REVISION
-            })
+    @FieldSource("REVISIONS")
     void failsNoRequestAndKeepsExactTotals(String revision, TestRun run) throws Exception {
         TestCluster cluster = startWithRules(run, OlderBuild.of(revision));
         inService = cluster.allNodes();
@@ -120,14 +113,7 @@ class RollingUpgradeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                LAST_FORMAT_7_REVISION,
-                FORMAT_8_REVISION,
-                FORMAT_9_REVISION,
-                FORMAT_10_REVISION,
-                FORMAT_11_REVISION
-            })
+    @FieldSource("REVISIONS")
     void allowsDowngradeUntilLastVoterUpgradesThenRaisesLogFormat(String revision, TestRun run) throws Exception {
         Program older = OlderBuild.of(revision);
         TestCluster cluster = startWithRules(run, older);

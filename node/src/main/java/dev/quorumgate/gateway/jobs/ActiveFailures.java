@@ -140,15 +140,15 @@ final class ActiveFailures {
                 .filter(group -> group.presence() == GroupRuns.Presence.DELETED)
                 .map(GroupRuns::key)
                 .collect(Collectors.toSet());
+        if (deleted.isEmpty()) {
+            return 0;
+        }
         List<RunResult> results = check.results().stream()
                 .filter(each -> each.affectsState() || deleted.contains(each.key()))
                 .filter(each ->
                         each.source() == last.source() && hostOf(each, check).equals(hostOf(last, check)))
                 .toList();
-        return deleted.isEmpty()
-                ? 0
-                : countTrailingFailures(
-                        RunResult.mergeOverlapping(extendContainerRuns(results, check), check.policy()));
+        return countTrailingFailures(RunResult.mergeOverlapping(extendContainerRuns(results, check), check.policy()));
     }
 
     private static PeerResults summarizePeers(List<CheckRuns> checks, RunResult.Source source, JobPolicy policy) {

@@ -64,17 +64,20 @@ public final class RulesFile {
             isSettled = false;
         } else if (!isSettled && nowNanos - changedAtNanos >= SETTLE_TIME.toNanos()) {
             isSettled = true;
-            problem = findProblem(reading);
-            content = reading.text.filter(any -> problem.isEmpty()).map(text -> new Content(text, hash(text)));
+            try {
+                lastValidRules = parse(reading);
+                problem = Optional.empty();
+                content = reading.text.map(text -> new Content(text, hash(text)));
+            } catch (IOException e) {
+                problem = Optional.of(String.valueOf(e.getMessage()));
+                content = Optional.empty();
+            }
         }
     }
 
     /** Reads the file once, and throws with a line for each error if it is invalid. */
     public void requireValid() throws IOException {
-        Optional<String> error = findProblem(read());
-        if (error.isPresent()) {
-            throw new IOException(error.get());
-        }
+        lastValidRules = parse(read());
     }
 
     public static String hash(String text) {
@@ -94,17 +97,16 @@ public final class RulesFile {
         }
     }
 
-    private Optional<String> findProblem(Reading reading) {
+    private Rules parse(Reading reading) throws IOException {
         try {
-            if (reading.text.isPresent()) {
-                lastValidRules = RulesParser.parse(reading.text.get());
-            }
-            return reading.error;
+            return RulesParser.parse(reading.text.orElseThrow(() -> new IOException(reading.error.orElseThrow())));
         } catch (InvalidRulesException e) {
-            return Optional.of(String.valueOf(e.getMessage())
-                    .lines()
-                    .map(line -> "--rules.file: " + path + ":" + line)
-                    .collect(Collectors.joining("\n")));
+            throw new IOException(
+                    String.valueOf(e.getMessage())
+                            .lines()
+                            .map(line -> "--rules.file: " + path + ":" + line)
+                            .collect(Collectors.joining("\n")),
+                    e);
         }
     }
 }
