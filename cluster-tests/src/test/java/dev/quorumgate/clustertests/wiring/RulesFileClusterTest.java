@@ -16,6 +16,7 @@ import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,6 +161,33 @@ class RulesFileClusterTest {
         assertThat(gateway.push("/job/other", INCREMENT).status()).isEqualTo(403);
         assertThat(node.log().lines()).anyMatch(line -> line.contains("waiting for the rules"));
         assertThat(gateway.scrapePushed().text()).contains(Fixtures.BACKUP_SAMPLE);
+    }
+
+    @Test
+    @Tag("long")
+    void changedFileAppliesWhileDiskIsFull() throws Exception {
+        write("n1", OLD);
+        TestCluster cluster = withRulesFiles(run.cluster().nodes(1).flags("--storage.reserve=24MiB"))
+                .build();
+        ClusterNode node = cluster.node("n1");
+        SmallDisk disk = SmallDisk.mountFor(run, node, 96);
+        node.start();
+        TestCluster.awaitReady(node);
+        Nodes.push(node, "/job/sum", INCREMENT);
+        disk.fill();
+        Await.until(
+                "pushes are rejected",
+                () -> node.gateway().push("/job/other", "m 1\n").status() == 507);
+
+        write("n1", NEW);
+
+        Await.until("the new rules apply", () -> versionOf(InProcessCli.of(node)) == 2);
+        disk.free();
+        Await.until(
+                "pushes are stored",
+                () -> node.gateway().push("/job/sum", INCREMENT).status() == 200);
+        assertThat(node.gateway().push("/job/other", INCREMENT).status()).isEqualTo(403);
+        assertThat(Exposition.parse(Nodes.scrape(node)).valueOf("calls_total")).isEqualTo(2.0);
     }
 
     @Test
