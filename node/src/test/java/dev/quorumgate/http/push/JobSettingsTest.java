@@ -156,6 +156,33 @@ class JobSettingsTest {
                 .isEqualTo(isNewRun ? 1 : 0);
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 10, false", "true, 30, true", "false, 30, false", "false, 90, true"})
+    void repeatedStartIsNewRunSoonerThanDelayedStart(boolean wasStarted, int delaySeconds, boolean isNewRun)
+            throws IOException {
+        if (wasStarted) {
+            ping("13H" + delaySeconds + "S", "a/start?rid=a");
+        }
+        ping("13H" + (delaySeconds - 1) + "S", "a/0?rid=a");
+        ping("13H", "a/start?rid=a");
+
+        assertThat(scene.jobStates().get(0)).startsWith(isNewRun ? "a failing, unfinished" : "a new");
+    }
+
+    @Test
+    void groupKeepsItsOwnTimeLimitAmongShorterGroupsOfItsCheck() throws IOException {
+        ping("30H", "a/pod/long/start?run_labels=pod");
+        ping("27H", "a/pod/long/0");
+        for (int i = 0; i < 40; i++) {
+            ping("20H", "a/pod/short/start?run_labels=pod");
+            server.get("/ping/job/a/pod/short/0");
+        }
+        ping("2H", "a/pod/long/start?run_labels=pod");
+
+        assertThat(new JobEvaluator(server.log.latestView(), Permissions.ALL, Instant.now()).findFailingGroupKeys())
+                .isEmpty();
+    }
+
     @Test
     void groupUsesTheTimeLimitOfItsCheck() throws IOException {
         ping("30H", "a/task/long/pod/p1/start?run_labels=pod");
