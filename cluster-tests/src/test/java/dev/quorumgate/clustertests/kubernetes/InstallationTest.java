@@ -103,7 +103,7 @@ class InstallationTest {
         cluster.awaitRollout();
         String curl = "kubectl exec quorumgate-0 -- curl -sS -u batch:change-me http://localhost:9091/metrics";
         String push = curl + "/job/%s -o /dev/null -w '%%{http_code}' --data-binary $'calls_total 1\\n'";
-        String pods = "kubectl get pod -o 'jsonpath={..metadata.uid} {..restartCount}'";
+        String pods = "kubectl get pod -o 'jsonpath={..metadata.uid}'";
         String podsBefore = cluster.run(pods);
 
         assertThat(cluster.run(push.formatted("other"))).isEqualTo("403");
@@ -121,6 +121,7 @@ class InstallationTest {
                 .pollInterval(Duration.ofSeconds(1))
                 .until(() -> cluster.run(push.formatted("other")).equals("200"));
         assertThat(cluster.run(pods)).isEqualTo(podsBefore);
+        assertThat(cluster.readPodLog("quorumgate-0")).containsOnlyOnce("starting Quorumgate");
     }
 
     @Test

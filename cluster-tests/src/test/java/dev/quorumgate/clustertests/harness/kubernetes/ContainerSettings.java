@@ -138,9 +138,9 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
         return mounts;
     }
 
-    void renewSecrets() throws IOException, InterruptedException {
+    void refreshVolumes() throws IOException, InterruptedException {
         for (JsonObject volume : objectList(objectAt(pod, "spec"), "volumes")) {
-            if (volume.has("secret")) {
+            if (volume.has("secret") || volume.has("configMap")) {
                 populateVolume(volume);
             }
         }

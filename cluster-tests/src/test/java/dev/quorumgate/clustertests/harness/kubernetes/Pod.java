@@ -96,7 +96,7 @@ final class Pod implements Runnable {
             if (wasReady != (failures < threshold)) {
                 reportStatus("Running", "{running: {}}", !wasReady);
             }
-            settings.renewSecrets();
+            settings.refreshVolumes();
         }
         reportStatus("Running", "{terminated: {exitCode: " + process.exitValue() + "}}", false);
     }
