@@ -141,6 +141,11 @@ public final class SampleReport {
         return this;
     }
 
+    public SampleReport webUrl(String url) {
+        message.setWebUrl(url);
+        return this;
+    }
+
     public NodeReport build() {
         return new NodeReport(message.build());
     }

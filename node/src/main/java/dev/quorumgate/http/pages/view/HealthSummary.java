@@ -1,6 +1,7 @@
 package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.QuorumSafety;
 import java.util.Comparator;
 import java.util.List;
@@ -14,15 +15,14 @@ import java.util.Optional;
  * @param nodes the members that responded, or an empty list in a single-node cluster
  */
 public record HealthSummary(String cssClass, String message, boolean hasLeader, List<NodeLink> nodes) {
-    /** A member's name, and the URL of its web UI if the member reports one. */
+    /** A member's name, and the URL of its web UI if the member has a URL of its own. */
     public record NodeLink(String name, Optional<String> href) {}
 
     public static HealthSummary of(ClusterView view, boolean isUpToDate) {
         List<NodeLink> nodes = view.configuration().allMembers().size() == 1
                 ? List.of()
                 : view.reports().values().stream()
-                        .map(report -> new NodeLink(
-                                report.self().name(), report.webUrl().map(url -> url + "/")))
+                        .map(report -> linkTo(report, view))
                         .sorted(Comparator.comparing(NodeLink::name))
                         .toList();
         QuorumSafety safety = view.quorumSafety();
@@ -55,6 +55,16 @@ public record HealthSummary(String cssClass, String message, boolean hasLeader, 
                     nodes);
         }
         return new HealthSummary("fine", "Healthy: " + describeFaultTolerance(safety) + ".", true, nodes);
+    }
+
+    /** Omits a URL that several members report, because it leads to their load balancer. */
+    private static NodeLink linkTo(NodeReport member, ClusterView view) {
+        long membersAtUrl = view.reports().values().stream()
+                .filter(report -> report.webUrl().equals(member.webUrl()))
+                .count();
+        return new NodeLink(
+                member.self().name(),
+                member.webUrl().filter(url -> membersAtUrl == 1).map(url -> url + "/"));
     }
 
     private static String describeFaultTolerance(QuorumSafety safety) {
