@@ -170,6 +170,7 @@ class CliStreamsTest {
             quorumgate --version >&-                                        ; 1 ; cannot write to stdout
             quorumgate group get --job=large 2>&1 | head -n 1 >/dev/null    ; 0 ; ''
             quorumgate backup save -                                        ; 2 ; a terminal would damage
+            quorumgate backup save - >/dev/full                             ; 1 ; No space left
             quorumgate backup save /dev/fd/1 --overwrite >out               ; 6 ; not a regular file
             quorumgate group list --endpoints "" | grep -c large            ; 0 ; 1
             EDITOR='kill -INT $PPID $$ && printf \\# >>'  quorumgate rules edit --yes; 0 ; applied

@@ -367,7 +367,7 @@ public final class EntryFormat {
     }
 
     /**
-     * Returns whether restoring adds up the untyped parts of a summary or histogram, as a push does. Older entries keep
+     * Returns whether an undo adds up the untyped parts of a summary or histogram, as a push does. Older entries keep
      * the newer value.
      */
     public boolean restoresUntypedDistributions() {
