@@ -64,9 +64,13 @@ public final class InitialRules {
         DurableFile.sync(identity.directory());
     }
 
-    /** Returns an empty view with the file's rules, by which a waiting node authorizes and parses requests. */
+    /**
+     * Returns a view with the file's rules, by which a waiting node authorizes and parses requests. It counts as not
+     * loaded, because it lacks the stored groups.
+     */
     public static StateView provisionalView(RulesFile file) {
         return CommandExecutor.dryRun(StateView.EMPTY, new Command.SetRules(file.lastValidRules()))
-                .next();
+                .next()
+                .withAppliedIndex(StateView.EMPTY.position().appliedIndex());
     }
 }
