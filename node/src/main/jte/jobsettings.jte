@@ -48,7 +48,7 @@
 <p>Add <code>?${advice.parameter()}</code> to the ping URL on each host that runs this job.</p>
 @endif
 @endif
-<p>${line.isPresent() ? "Or add" : "Add"} this to the <a href="docs?page=docs/rules.md">rules</a> with <code>quorumgate rules edit</code>:</p>
+<p>${line.isPresent() ? "Or add" : "Add"} this to the <a href="docs?page=docs/rules.md">rules</a>, in your rules file or with <code>quorumgate rules edit</code>:</p>
 @template.copyable(base = "", text = advice.rules(), what = "the rule")
 </details>
 @endfor

@@ -17,6 +17,7 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
+import dev.quorumgate.clustertests.history.IncrementLoad;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.Test;
 class RulesFileClusterTest {
     private static final int CANNOT_START = 1;
     private static final int REFUSED = 6;
+    private static final int PUSHES_PER_STEP = 500;
     private static final List<String> NAMES = List.of("n1", "n2", "n3");
     private static final String OLD = "rules: [{match: 'job=\"sum\"', aggregate: true}]\n";
     private static final String NEW =
@@ -58,6 +60,8 @@ class RulesFileClusterTest {
         ClusterNode n3 = cluster.node("n3");
         n1.log().awaitMessage("because no majority of the voters has it: n1 has this file, n2 has another file");
         assertThat(n1.gateway().get("/-/ready").text()).contains("waiting for the rules");
+        InProcessCli cli = InProcessCli.of(n1);
+        assertThat(cli.run("top").err()).contains("has not loaded its groups");
         List<CompletableFuture<Response>> early = List.of(
                 n1.gateway().pushAsync("/job/sum", INCREMENT), n1.gateway().pushAsync("/job/sum", INCREMENT));
 
@@ -68,7 +72,6 @@ class RulesFileClusterTest {
         cluster.awaitAllReady();
         write("n3", OLD);
         long total = early.stream().filter(push -> push.join().status() == 200).count();
-        InProcessCli cli = InProcessCli.of(n1);
         assertThat(versionOf(cli)).isEqualTo(1);
 
         // The leader is the only member with the old file, and then fails and returns with it.
@@ -122,6 +125,67 @@ class RulesFileClusterTest {
         TestCluster.awaitReady(node);
         Nodes.awaitAlarm(node, Alarm.Kind.BAD_CONFIG);
         assertThat(cli.runChecked("rules", "get").out()).contains("max_groups: 5");
+
+        String clusterId = cli.clusterId();
+        node.kill();
+        assertThat(recover(node, "--force=" + clusterId).err()).contains("rules.yml' is unreadable or invalid");
+    }
+
+    @Test
+    @Tag("long")
+    void totalStaysExactWhileLeadersFailBetweenFileChanges() throws Exception {
+        String before = "rules: [{match: '{}', aggregate: true}]\n";
+        String after = "rules: [{match: '{}', aggregate: true, expire_after: 1d}]\n";
+        for (String name : NAMES) {
+            write(name, before);
+        }
+        TestCluster cluster = withRulesFiles(run.cluster()).build();
+        long total;
+
+        try (IncrementLoad load = new IncrementLoad(
+                () -> cluster.allNodes().stream().map(ClusterNode::gateway).toList())) {
+            cluster.startAll();
+            cluster.awaitAllReady();
+            for (String name : NAMES) {
+                write(name, after);
+                ClusterNode leader = cluster.leader();
+                leader.kill();
+                load.awaitMorePushes(PUSHES_PER_STEP);
+                leader.start();
+                cluster.awaitAllReady();
+                load.awaitMorePushes(PUSHES_PER_STEP);
+                int expected = name.equals("n1") ? 1 : 2;
+                Await.until("the majority decides", () -> versionOf(InProcessCli.of(leader)) == expected);
+            }
+            total = load.finish();
+        }
+
+        for (ClusterNode node : cluster.allNodes()) {
+            assertThat(Nodes.scrape(node)).contains(IncrementLoad.SERIES + " " + total + "\n");
+            assertThat(versionOf(InProcessCli.of(node))).isEqualTo(2);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void recoveryWarnsAboutOutdatedFileOfSurvivor() throws Exception {
+        write("n1", OLD);
+        write("n2", NEW);
+        write("n3", NEW);
+        TestCluster cluster = withRulesFiles(run.cluster()).start();
+        for (ClusterNode node : cluster.allNodes()) {
+            node.kill();
+        }
+
+        assertThat(recover(cluster.node("n2")).err()).doesNotContain("--rules.file");
+        Cli.Result outdated = recover(cluster.node("n1"));
+
+        String backup = outdated.json().get("file").getAsString();
+        assertThat(outdated.err()).contains("rules.yml' differs", "backup inspect --rules", backup);
+        assertThat(Cli.of(run, List.of())
+                        .runChecked("backup", "inspect", "--rules", backup)
+                        .out())
+                .isEqualTo(NEW);
     }
 
     @Test
@@ -216,6 +280,12 @@ class RulesFileClusterTest {
         cli.runChecked("member", "add", cluster.memberSpec(joining), "--wait=60s");
         TestCluster.awaitReady(joining);
         assertThat(cli.runChecked("rules", "get").out()).isEqualTo(OLD);
+    }
+
+    private Cli.Result recover(ClusterNode node, String... options) throws Exception {
+        Stream<String> command = Stream.of("recover", "apply", node.storage().toString(), "--yes", "-o", "json");
+        return Cli.of(run, List.of())
+                .runChecked(Stream.concat(command, Stream.of(options)).toArray(String[]::new));
     }
 
     private TestCluster.Builder withRulesFiles(TestCluster.Builder builder) throws IOException {

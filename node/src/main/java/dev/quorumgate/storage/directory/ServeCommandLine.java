@@ -3,6 +3,7 @@ package dev.quorumgate.storage.directory;
 import dev.quorumgate.common.text.ShellQuoting;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -15,6 +16,15 @@ public record ServeCommandLine(List<String> flags) {
 
     public ServeCommandLine {
         flags = List.copyOf(flags);
+    }
+
+    /** Returns the value of the named flag, unless it is absent or empty. */
+    public Optional<String> findValue(String name) {
+        return flags.stream()
+                .filter(flag -> parseFlagName(flag).equals(name))
+                .map(flag -> flag.substring(flag.indexOf('=') + 1))
+                .findFirst()
+                .filter(value -> !value.isEmpty());
     }
 
     /** Returns a copy in which the flag is added, or replaces the first flag with the same name. */

@@ -16,6 +16,8 @@ import dev.quorumgate.cluster.recovery.RecoveryPlan;
 import dev.quorumgate.cluster.recovery.RecoverySources;
 import dev.quorumgate.cluster.recovery.RefusedForSafetyException;
 import dev.quorumgate.cluster.recovery.RunningVoters;
+import dev.quorumgate.common.text.ShellQuoting;
+import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
 import dev.quorumgate.storage.directory.ServeCommandLine;
 import java.io.IOException;
@@ -143,7 +145,26 @@ public final class RecoverApplyCommand extends CliCommand {
         }
         BackupReport.missingUsersWarning(result.restorer(), startCommand.flags())
                 .ifPresent(this::printMessage);
+        startCommand.findValue("rules.file").ifPresent(file -> warnIfRulesDiffer(Path.of(file), result));
         return ExitCode.DONE;
+    }
+
+    /** A survivor can be a majority of the new cluster, so a rules file that the old cluster ignored takes effect. */
+    private void warnIfRulesDiffer(Path path, Recovery.Result result) {
+        RulesFile file = new RulesFile(path);
+        String problem;
+        try {
+            file.requireValid();
+            if (file.lastValidRules().text().equals(result.restorer().rules().text())) {
+                return;
+            }
+            problem = "differs from the recovered rules, and can replace them";
+        } catch (IOException e) {
+            problem = "is unreadable or invalid, which prevents the start";
+        }
+        printMessage("warning: '" + file.path() + "' " + problem + ". To keep the recovered rules, start without"
+                + " --rules.file, or replace the file with the output of: quorumgate backup inspect --rules "
+                + ShellQuoting.quote(result.backupFile().toString()));
     }
 
     /**
