@@ -172,12 +172,18 @@ class RulesFileClusterTest {
         write("n1", OLD);
         write("n2", NEW);
         write("n3", NEW);
-        TestCluster cluster = withRulesFiles(run.cluster()).start();
+        TestCluster cluster = run.cluster()
+                .nodeFlags("n1", flagOf("n1"))
+                .nodeFlags("n2", flagOf("n2"))
+                .nodeFlags("n3", "--rules.file=rules.yml")
+                .commandPrefix("n3", List.of("env", "--chdir=" + fileOf("n3").getParent()))
+                .start();
         for (ClusterNode node : cluster.allNodes()) {
             node.kill();
         }
 
         assertThat(recover(cluster.node("n2")).err()).doesNotContain("--rules.file");
+        assertThat(recover(cluster.node("n3")).err()).contains("'rules.yml' was not checked");
         Cli.Result outdated = recover(cluster.node("n1"));
 
         String backup = outdated.json().get("file").getAsString();

@@ -19,6 +19,7 @@ import dev.quorumgate.cluster.recovery.RunningVoters;
 import dev.quorumgate.common.text.ShellQuoting;
 import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.storage.directory.ServeCommandLine;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -145,26 +146,33 @@ public final class RecoverApplyCommand extends CliCommand {
         }
         BackupReport.missingUsersWarning(result.restorer(), startCommand.flags())
                 .ifPresent(this::printMessage);
-        startCommand.findValue("rules.file").ifPresent(file -> warnIfRulesDiffer(Path.of(file), result));
+        startCommand
+                .findValue("rules.file")
+                .flatMap(file ->
+                        findRulesFileProblem(Path.of(file), result.restorer().rules()))
+                .ifPresent(
+                        problem -> printMessage("warning: " + problem + ". To keep the recovered rules, start without"
+                                + " --rules.file, or replace the file with the output of: quorumgate backup inspect --rules "
+                                + ShellQuoting.quote(result.backupFile().toString())));
         return ExitCode.DONE;
     }
 
     /** A survivor can be a majority of the new cluster, so a rules file that the old cluster ignored takes effect. */
-    private void warnIfRulesDiffer(Path path, Recovery.Result result) {
+    private static Optional<String> findRulesFileProblem(Path path, Rules recovered) {
+        String effect = "; a sole member's file replaces all stored rules, including expiry and access";
+        if (!path.isAbsolute()) {
+            return Optional.of(
+                    "'" + path + "' was not checked, because the node's working directory is unknown" + effect);
+        }
         RulesFile file = new RulesFile(path);
-        String problem;
         try {
             file.requireValid();
-            if (file.lastValidRules().text().equals(result.restorer().rules().text())) {
-                return;
-            }
-            problem = "differs from the recovered rules, and can replace them";
         } catch (IOException e) {
-            problem = "is unreadable or invalid, which prevents the start";
+            return Optional.of("'" + path + "' is unreadable or invalid, which prevents the start");
         }
-        printMessage("warning: '" + file.path() + "' " + problem + ". To keep the recovered rules, start without"
-                + " --rules.file, or replace the file with the output of: quorumgate backup inspect --rules "
-                + ShellQuoting.quote(result.backupFile().toString()));
+        return file.lastValidRules().text().equals(recovered.text())
+                ? Optional.empty()
+                : Optional.of("'" + path + "' differs from the recovered rules" + effect);
     }
 
     /**
