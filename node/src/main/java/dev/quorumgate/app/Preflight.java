@@ -6,6 +6,7 @@ import dev.quorumgate.app.bootstrap.InitialRules;
 import dev.quorumgate.app.bootstrap.PushgatewayTakeover;
 import dev.quorumgate.app.wiring.BindCheck;
 import dev.quorumgate.app.wiring.HeapFlagsCheck;
+import dev.quorumgate.app.wiring.MissingUsersCheck;
 import dev.quorumgate.app.wiring.NodeTls;
 import dev.quorumgate.cluster.alarms.DiskSpaceMonitor;
 import dev.quorumgate.cluster.recovery.DataIntegrityCheck;
@@ -13,6 +14,7 @@ import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.http.server.HttpServer;
+import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.DataLayout;
@@ -64,6 +66,7 @@ final class Preflight {
     private final NodeConfig config;
     private final List<String> problems = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
+    private Optional<WebConfig> validWebConfig = Optional.empty();
 
     private Preflight(NodeConfig config) {
         this.config = config;
@@ -142,6 +145,7 @@ final class Preflight {
         runCheck(() -> {
             try (WebConfigFile web = WebConfigFile.open(config.web().configFile())) {
                 web.expiryWarning().ifPresent(warnings::add);
+                validWebConfig = Optional.of(web.state().config());
             }
         });
         runCheck(() -> NodeTls.open(config.cluster()).ifPresent(NodeTls::close));
@@ -150,7 +154,10 @@ final class Preflight {
     private void checkRulesFile(boolean isRequired) {
         try {
             if (config.rulesFile().isPresent()) {
-                new RulesFile(config.rulesFile().get()).requireValid();
+                RulesFile file = new RulesFile(config.rulesFile().get());
+                file.requireValid();
+                validWebConfig.ifPresent(web -> warnings.addAll(
+                        MissingUsersCheck.findLockouts(config.cluster().self().name(), file.lastValidRules(), web)));
             }
         } catch (IOException e) {
             String.valueOf(e.getMessage()).lines().forEach((isRequired ? problems : warnings)::add);

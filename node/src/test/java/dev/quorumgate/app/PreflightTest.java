@@ -55,6 +55,23 @@ class PreflightTest {
         assertThat(result.warnings()).anyMatch(line -> line.contains("CN=expired expired on"));
     }
 
+    @Test
+    void warnsIfRulesFileMisspellsUser(@TempDir Path files) throws Exception {
+        Path web = Files.writeString(
+                files.resolve("web.yml"),
+                "basic_auth_users: {ops: '$2y$04$rqrlAzXau2gpnYvHgZnVp.91L7piwYf/TiDx1apSFVyIY/JwIlPEq'}");
+        Path rules = files.resolve("rules.yml");
+        String flags = "--web.config.file=" + web + " --rules.file=" + rules;
+
+        Files.writeString(rules, "access: [{user: ops, may: scrape}]");
+        assertThat(runPreflight(flags).warnings()).isEmpty();
+
+        Files.writeString(rules, "access: [{user: opz, may: scrape}]");
+        Preflight.Result result = runPreflight(flags);
+        assertThat(result.problems()).isEmpty();
+        assertThat(result.warnings()).singleElement().asString().contains("lock clients out", "opz");
+    }
+
     private static Preflight.Result runPreflight(String flags) throws InvalidConfigException {
         return Preflight.check(NodeConfigReader.read(List.of(flags.split(" ")), Map.of()), Preflight.Scope.CONFIG);
     }

@@ -1,15 +1,18 @@
 package dev.quorumgate.app.wiring;
 
 import dev.quorumgate.gateway.rules.AccessUserCheck;
+import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.StateView;
+import java.util.List;
 import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Warns at startup if the node's web configuration lacks the users that the access rules need. The two can differ,
- * because the rules come from the cluster or from a backup.
+ * because the rules come from the cluster, a backup or a file of their own.
  */
 public final class MissingUsersCheck {
     private static final Logger logger = LoggerFactory.getLogger(MissingUsersCheck.class);
@@ -17,13 +20,16 @@ public final class MissingUsersCheck {
     private MissingUsersCheck() {}
 
     public static void warnAboutLockouts(String node, StateView view, WebConfigFile webConfig) {
-        AccessUserCheck.of(view.rules().document())
-                .findProblems(Map.of(
-                        node,
-                        HostDiagnosticsCollector.toAuthenticationConfig(
-                                webConfig.state().config())))
+        findLockouts(node, view.rules().document(), webConfig.state().config()).forEach(logger::warn);
+    }
+
+    /** Returns a warning if the rules lock out the clients of this web configuration. */
+    public static List<String> findLockouts(String node, Rules rules, WebConfig webConfig) {
+        return AccessUserCheck.of(rules)
+                .findProblems(Map.of(node, HostDiagnosticsCollector.toAuthenticationConfig(webConfig)))
                 .stream()
                 .filter(AccessUserCheck.Problem::locksOut)
-                .forEach(problem -> logger.warn("the access rules lock clients out: {}", problem.formatMessage()));
+                .map(problem -> "the access rules lock clients out: " + problem.formatMessage())
+                .toList();
     }
 }

@@ -56,7 +56,8 @@ abstract class RulesFileCommand extends RulesChangeCommand {
         ApplyRulesReply reply = sendRules(file, request, expectedVersion());
         printWarnings(reply);
         if (request.getDryRun() && reply.getNeedsConfirmation()) {
-            printMessage("warning: these rules lock clients out, so 'rules apply' needs --yes");
+            printMessage("warning: these rules lock clients out, so 'rules apply' needs --yes;"
+                    + " --rules.file applies them without confirmation");
         }
         return reply;
     }
