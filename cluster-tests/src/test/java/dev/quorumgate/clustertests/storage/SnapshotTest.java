@@ -117,10 +117,34 @@ class SnapshotTest {
                 .anyMatch(call -> call.matches(".*fsync.*/tmp/snapshot-.*/CURRENT>.*"));
     }
 
+    /** The leader's snapshots are slow, because it would otherwise repair this one before the transfer ends. */
     @Tag("long")
     @ParameterizedTest
     @ValueSource(strings = {".*\\.sst", "MANIFEST-.*", "CURRENT"})
-    void followerDiscardsCorruptSnapshotFromLeader(String filePattern, TestRun run) throws Exception {
+    void memberDiscardsCorruptSnapshotFromLeader(String filePattern, TestRun run) throws Exception {
+        TestCluster cluster = run.cluster()
+                .nodes(1)
+                .flags(SMALL_SNAPSHOTS)
+                .commandPrefix("n1", SlowDisk.prefixForSnapshots(Duration.ofSeconds(3)))
+                .start();
+        ClusterNode leader = cluster.node("n1");
+        Cli cli = cluster.cli();
+        ClusterNode joining = cluster.addJoiningNode("n2");
+        joining.start();
+        corruptNewSnapshot(leader, cli, filePattern);
+
+        cli.runChecked("member", "add", cluster.memberSpec(joining), "--wait=30s", "--timeout=60s");
+
+        joining.log().awaitMessage("discarded a snapshot from the leader");
+        joining.log().awaitMessage(INSTALLED);
+        cluster.awaitEqualStates();
+    }
+
+    /** No push follows the damage, so the repaired snapshot has the same index as the one that is being sent. */
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(strings = {".*\\.sst", "MANIFEST-.*", "CURRENT"})
+    void idleLeaderRepairsSnapshotThatFollowerNeeds(String filePattern, TestRun run) throws Exception {
         TestCluster cluster = run.cluster()
                 .flags(SMALL_SNAPSHOTS)
                 .flags(TestCluster.LONG_ELECTION_TIMEOUT)
@@ -128,22 +152,30 @@ class SnapshotTest {
         ClusterNode leader = cluster.leader();
         ClusterNode lagging = cluster.followers().get(0);
         lagging.kill();
-        for (int i = 0; i < 130; i++) {
-            String body = "m{text=\"" + randomText(BODY_BYTES) + "\"} 1\n";
-            assertThat(leader.gateway().push("/job/j" + i, body).status()).isEqualTo(200);
-        }
-        cluster.cli().runChecked("snapshot", "create", leader.name());
-        awaitLogPurged(List.of(leader), 10);
-        Path file = FileCorruption.findNewestFile(leader.storage().resolve("raft"), filePattern);
-        FileCorruption.flipBit(file, Files.size(file) * 2 / 3, 0);
+        corruptNewSnapshot(leader, cluster.cli(), filePattern);
 
         lagging.start();
 
-        lagging.log().awaitMessage("discarded a snapshot from the leader");
         leader.log().awaitMessage("rebuilding the store from memory");
+        lagging.log().awaitMessage(INSTALLED);
         cluster.awaitAllReady();
         assertThat(cluster.leader()).isEqualTo(leader);
         assertRestartsFromLocalState(lagging, cluster);
+    }
+
+    /** Makes the leader purge the start of its log, and flips a bit in a file of its newest snapshot. */
+    private static void corruptNewSnapshot(ClusterNode leader, Cli cli, String filePattern) throws Exception {
+        String body = "m{text=\"" + randomText(BODY_BYTES) + "\"} 1\n";
+        for (int i = 0; i < 40; i++) {
+            assertThat(leader.gateway().push("/job/j" + i, body).status()).isEqualTo(200);
+            // The log is purged up to the second-newest snapshot.
+            if (i % 20 == 19) {
+                cli.runChecked("snapshot", "create", leader.name(), "--timeout=60s");
+            }
+        }
+        awaitLogPurged(List.of(leader), 10);
+        Path file = FileCorruption.findNewestFile(leader.storage().resolve("raft"), filePattern);
+        FileCorruption.flipBit(file, Files.size(file) * 2 / 3, 0);
     }
 
     /** The heap has room for the groups, but not for a copy of them. */
