@@ -62,7 +62,7 @@ class SlowMemberTest {
         run.logNote("CPU of the slow one: %d ms, of the healthy one: %d ms"
                 .formatted(slowCpu.toMillis(), healthyCpu.toMillis()));
         assertThat(ready).doesNotContain(false);
-        assertThat(slowCpu).isLessThan(healthyCpu.multipliedBy(2));
+        assertThat(slowCpu).isLessThan(healthyCpu.multipliedBy(5).dividedBy(4));
         Await.until(
                 "an alarm names the slow disk",
                 () -> cluster.cli().run("alarm", "list").out().matches("(?s).*n3\\s+SLOW_DISK.*"));

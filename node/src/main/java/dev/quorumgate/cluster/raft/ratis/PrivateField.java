@@ -7,10 +7,15 @@ public final class PrivateField {
     private PrivateField() {}
 
     public static Object get(Object owner, String name) {
+        return get(owner.getClass(), owner, name);
+    }
+
+    /** Returns the named field, which {@code type} declares, of {@code owner}. */
+    public static Object get(Class<?> type, Object owner, String name) {
         try {
-            return findField(owner.getClass(), name).get(owner);
+            return findField(type, name).get(owner);
         } catch (ReflectiveOperationException e) {
-            throw missingFieldException(owner.getClass(), name, e);
+            throw missingFieldException(type, name, e);
         }
     }
 
