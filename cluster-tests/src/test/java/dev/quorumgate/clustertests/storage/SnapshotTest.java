@@ -125,6 +125,7 @@ class SnapshotTest {
         TestCluster cluster = run.cluster()
                 .nodes(1)
                 .flags(SMALL_SNAPSHOTS)
+                .flags(TestCluster.LONG_ELECTION_TIMEOUT)
                 .commandPrefix("n1", SlowDisk.prefixForSnapshots(Duration.ofSeconds(3)))
                 .start();
         ClusterNode leader = cluster.node("n1");
@@ -137,7 +138,9 @@ class SnapshotTest {
 
         joining.log().awaitMessage("discarded a snapshot from the leader");
         joining.log().awaitMessage(INSTALLED);
-        cluster.awaitEqualStates();
+        cluster.awaitAllReady();
+        assertThat(cluster.leader()).isEqualTo(leader);
+        assertRestartsFromLocalState(joining, cluster);
     }
 
     /** No push follows the damage, so the repaired snapshot has the same index as the one that is being sent. */
