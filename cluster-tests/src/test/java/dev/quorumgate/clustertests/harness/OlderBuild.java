@@ -11,12 +11,20 @@ import java.util.Map;
 
 /** Runs {@code quorumgate serve} from an earlier revision of this repository. */
 public final class OlderBuild implements Program {
+    /** The only release whose programs must keep working, and from which a cluster can upgrade while it runs. */
+    public static final String PREVIOUS_RELEASE = "06d15207";
+
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
 
     private final Path checkout;
 
     private OlderBuild(Path checkout) {
         this.checkout = checkout;
+    }
+
+    /** Builds the {@link #PREVIOUS_RELEASE}, as {@link #of(String)} does. */
+    public static OlderBuild previousRelease() throws IOException, InterruptedException {
+        return of(PREVIOUS_RELEASE);
     }
 
     /**
