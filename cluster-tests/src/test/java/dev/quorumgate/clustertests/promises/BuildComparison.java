@@ -16,16 +16,13 @@ import java.util.stream.Collectors;
  * not cause others.
  */
 final class BuildComparison {
-    private final String revision;
     private final Installation older;
     private final Installation current;
     private final Set<String> olderMetrics = new HashSet<>();
     private final List<String> incompatibilities = new ArrayList<>();
     private final Map<ActionKind, Integer> acceptedCounts = new EnumMap<>(ActionKind.class);
-    private final Map<IntendedChange, Integer> intendedChangeCounts = new EnumMap<>(IntendedChange.class);
 
-    BuildComparison(String revision, Installation older, Installation current) {
-        this.revision = revision;
+    BuildComparison(Installation older, Installation current) {
         this.older = older;
         this.current = current;
     }
@@ -74,15 +71,10 @@ final class BuildComparison {
 
     private void checkCompatibility(ComparisonStep step, List<ComparisonStep> previousSteps) {
         if (step.breaksCompatibility()) {
-            IntendedChange.forRevision(revision).stream()
-                    .filter(change -> change.explainsDifference(step, previousSteps))
-                    .findFirst()
-                    .ifPresentOrElse(
-                            change -> intendedChangeCounts.merge(change, 1, Integer::sum),
-                            () -> incompatibilities.add(step
-                                    + previousSteps.stream()
-                                            .map(each -> "\n  after " + each.action())
-                                            .collect(Collectors.joining())));
+            incompatibilities.add(step
+                    + previousSteps.stream()
+                            .map(each -> "\n  after " + each.action())
+                            .collect(Collectors.joining()));
         } else if (step.older().isAccepted()) {
             acceptedCounts.merge(step.action().kind(), 1, Integer::sum);
         }
@@ -95,9 +87,5 @@ final class BuildComparison {
     /** Returns, by action kind, how many actions both builds accepted with compatible results. */
     Map<ActionKind, Integer> acceptedCounts() {
         return acceptedCounts;
-    }
-
-    Map<IntendedChange, Integer> intendedChangeCounts() {
-        return intendedChangeCounts;
     }
 }

@@ -2,7 +2,6 @@ package dev.quorumgate.clustertests.promises;
 
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * The result of running one action on the older and the current build: both responses, and both builds' pushed series
@@ -36,12 +35,6 @@ record ComparisonStep(
         return difference(older.fields(), current.fields()).stream()
                 .filter(field -> hasComparableRuns || !field.contains(".runs[]."))
                 .toList();
-    }
-
-    /** Returns the scrape lines that only one of the two builds has. */
-    Stream<String> changedSeries() {
-        return Stream.concat(
-                difference(olderSeries, currentSeries).stream(), difference(currentSeries, olderSeries).stream());
     }
 
     static List<String> difference(Set<String> values, Set<String> excluded) {

@@ -50,10 +50,7 @@ final class Installation {
                 .start();
         run.addCleanup(installation.connection::close);
         Gateway gateway = new Gateway(installation.address.httpUri());
-        // Older builds report readiness before they switch to their newest log format.
-        Await.until(
-                name + " takes pings",
-                () -> gateway.isReady() && gateway.get("/ping/job/first").status() == 200);
+        Await.until(name + " is ready", gateway::isReady);
         return installation;
     }
 

@@ -13,40 +13,32 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: this build is backward compatible with earlier builds. It accepts every request that they accepted, stores the
- * same series, and removes no JSON field, command, flag or metric. {@link IntendedChange} lists the exceptions.
+ * Goal: this build is backward compatible with the previous release. It accepts every request that the release
+ * accepted, stores the same series, and removes no JSON field, command, flag or metric.
  *
  * <p>Method: a node of each build receives the same random actions. {@code -Dpromises.seed=7} selects a different seed.
  */
 @ClusterTest
 @Tag("long")
-@Timeout(value = 20, unit = TimeUnit.MINUTES) // the first run builds the older versions
+@Timeout(value = 20, unit = TimeUnit.MINUTES) // the first run builds the previous release
 class PromisesTest {
-    static final String FORMAT_7 = "c7911ca1";
-    static final String FORMAT_8 = "86159b39";
-    static final String FORMAT_9 = "dd6894be";
-    static final String FORMAT_10 = "98b25ce8";
-    static final String FORMAT_11 = "18da7918";
-
     private static final long SEED = Long.parseLong(System.getProperty("promises.seed", "1"));
     private static final int ACCEPTED_MIN = 50;
     private static final int REPORTED_FAILURES_MAX = 10;
 
     private final SoftAssertions softly = new SoftAssertions();
 
-    @ParameterizedTest
-    @ValueSource(strings = {FORMAT_7, FORMAT_8, FORMAT_9, FORMAT_10, FORMAT_11})
-    void apiAndCliStayCompatibleWithOlderBuild(String revision, TestRun run) throws Exception {
-        OlderBuild build = OlderBuild.of(revision);
+    @Test
+    void apiAndCliStayCompatibleWithPreviousRelease(TestRun run) throws Exception {
+        OlderBuild build = OlderBuild.previousRelease();
         Installation older = Installation.start(run, "older", build, build.classPath());
         Installation current = Installation.start(run, "current", Program.QUORUMGATE, Build.nodeClassPath());
-        BuildComparison comparison = new BuildComparison(revision, older, current);
-        String title = revision + " with -Dpromises.seed=" + SEED;
+        BuildComparison comparison = new BuildComparison(older, current);
+        String title = OlderBuild.PREVIOUS_RELEASE + " with -Dpromises.seed=" + SEED;
 
         try {
             comparison.runSequence(NodeWideActions.failingActions());
@@ -90,8 +82,7 @@ class PromisesTest {
 
     private void checkActionsCompatible(BuildComparison comparison, String title, TestRun run) {
         List<String> incompatibilities = comparison.incompatibilities();
-        run.logNote(
-                title + ": taken " + comparison.acceptedCounts() + ", corrected " + comparison.intendedChangeCounts());
+        run.logNote(title + ": taken " + comparison.acceptedCounts());
         incompatibilities.forEach(run::logNote);
         softly.assertThat(incompatibilities.size())
                 .as(

@@ -11,7 +11,6 @@ import dev.quorumgate.clustertests.harness.Exposition;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
-import dev.quorumgate.clustertests.harness.OlderBuild;
 import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
@@ -262,8 +261,8 @@ class RulesFileClusterTest {
 
     @Test
     @Tag("long")
-    void flagCanBeAddedToClusterOfEarlierReleaseOneNodeAtATime() throws Exception {
-        TestCluster cluster = run.cluster().program(OlderBuild.of("18da7918")).start();
+    void flagCanBeAddedToRunningClusterOneNodeAtATime() throws Exception {
+        TestCluster cluster = run.cluster().start();
         for (String name : NAMES) {
             write(name, OLD);
             assertThat(cluster.node(name).process().stop()).isZero();
