@@ -42,7 +42,6 @@ import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.peer.BootstrapHandshake;
-import dev.quorumgate.cluster.peer.JoinLoop;
 import dev.quorumgate.cluster.peer.PeerClient;
 import dev.quorumgate.cluster.peer.PeerEndpoint;
 import dev.quorumgate.cluster.raft.RaftNode;
@@ -77,12 +76,10 @@ import dev.quorumgate.http.scrape.ScrapeCacheWarmer;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.ServerLimits;
 import dev.quorumgate.http.webconfig.WebConfigFile;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.NodeIdentity;
 import dev.quorumgate.storage.directory.ServeCommandLine;
-import dev.quorumgate.storage.rocks.GroupStore;
 import io.grpc.ServerServiceDefinition;
 import java.io.Closeable;
 import java.io.IOException;
@@ -246,12 +243,8 @@ final class NodeAssembly implements Closeable {
         PeerClient client = new PeerClient(nodeIdentity::clusterId, channels);
         BootstrapHandshake handshake =
                 new BootstrapHandshake(nodeIdentity, config.restoreFrom().isPresent());
-        ClusterBootstrap bootstrap = new ClusterBootstrap(
-                config.cluster(),
-                nodeIdentity,
-                client,
-                handshake,
-                new JoinLoop.VersionInfo(build.version(), LogFormat.NEWEST, GroupStore.FORMAT_VERSION));
+        ClusterBootstrap bootstrap =
+                new ClusterBootstrap(config.cluster(), nodeIdentity, client, handshake, build.version());
         RaftNode node =
                 components.register("replication", createRaftNode(bootstrap, client, tls.map(NodeTls::memberTls)));
         supervisor.setFaultListener(new ExitNotice(node, client)::send);

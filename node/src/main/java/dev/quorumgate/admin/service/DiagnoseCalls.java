@@ -94,9 +94,7 @@ final class DiagnoseCalls {
         try {
             DiagnoseReply reply =
                     forwarder.forwardUnary(member, AdminServiceGrpc.getDiagnoseMethod(), request, deadline);
-            return reply.hasLogins()
-                    ? Optional.of(AuthenticationConfig.fromProto(reply.getLogins()))
-                    : Optional.empty();
+            return Optional.of(AuthenticationConfig.fromProto(reply.getLogins()));
         } catch (MemberUnreachableException | StatusRuntimeException e) {
             return Optional.empty();
         }

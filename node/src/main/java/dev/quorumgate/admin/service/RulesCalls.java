@@ -41,8 +41,8 @@ import java.util.stream.Stream;
 /**
  * Handles the RPCs that read and replace the cluster's rules.
  *
- * <p>{@code ApplyRules} rejects a lockout only if the request sets {@code refuse_lockout}, because older clients cannot
- * confirm a lockout.
+ * <p>{@code ApplyRules} rejects a lockout only if the request sets {@code refuse_lockout}, which a client omits once the
+ * operator has confirmed.
  */
 final class RulesCalls {
     /** Short, so that a dead member does not delay reading the rules. A change polls again. */
@@ -152,10 +152,8 @@ final class RulesCalls {
                 .setNeedsConfirmation(users.introducesLockout(AccessUserCheck.of(oldRules), authConfigs.byMember()));
         authConfigs
                 .unknownMembers()
-                .forEach(
-                        member -> reply.addWarnings(
-                                "the users of " + member
-                                        + " were not checked, because it does not respond or runs an older version; run 'doctor' later"));
+                .forEach(member -> reply.addWarnings("the users of " + member
+                        + " were not checked, because it does not respond; run 'doctor' later"));
     }
 
     private static void addPreview(RulesPreview preview, ApplyRulesReply.Builder reply) {

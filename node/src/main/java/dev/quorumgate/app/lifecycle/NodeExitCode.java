@@ -30,6 +30,7 @@ public enum NodeExitCode {
             case CANNOT_APPLY -> CANNOT_APPLY;
             case LOG_FAILED -> LOG_FAILED;
             case REMOVED -> REMOVED;
+            case OUTDATED_MEMBER -> CANNOT_START;
             case RAFT_STOPPED -> RAFT_STOPPED;
         };
     }

@@ -20,6 +20,7 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.peer.PeerClient;
 import dev.quorumgate.cluster.peer.PeerNotifications;
+import dev.quorumgate.cluster.peer.PeerVersionCheck;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.reports.ClusterPeers;
@@ -29,6 +30,7 @@ import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.server.ReadMemoryBudget;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
@@ -121,6 +123,15 @@ public final class NodeAlarms implements PeerNotifications {
         ClusterPeers cluster = new RaftClusterPeers(node, peers, supervisor.readiness(), diskMonitor);
         controlLoop = new LeaderControlLoop(cluster, registry, admission, System::nanoTime, thread::run);
         ReportPoller.Listener listener = (local, others, fresh) -> {
+            Optional<String> outdated = PeerVersionCheck.findProblem(others.stream()
+                    .filter(other -> local.recordedFormat() < LogFormat.OLDEST_WRITTEN)
+                    .flatMap(other -> other.recentReport().stream())
+                    .toList());
+            if (outdated.isPresent()) {
+                // A leader appends nothing in a new format until the control loop has published the members' limits.
+                supervisor.report(NodeFaults.Fault.OUTDATED_MEMBER, outdated.get());
+                return false;
+            }
             leaderMonitor.check(local, others);
             return controlLoop.onStatusUpdate(local, others, fresh);
         };

@@ -18,7 +18,6 @@ import dev.quorumgate.proto.admin.Role;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.directory.NodeId;
-import dev.quorumgate.storage.rocks.GroupStore;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -119,7 +118,6 @@ public final class NodeReporter {
                 .setUptimeSeconds(Duration.between(startedAt, now).toSeconds())
                 .setClockNanos(TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano())
                 .setLogFormatMax(LogFormat.NEWEST)
-                .setStoreFormatMax(GroupStore.FORMAT_VERSION)
                 .setHeapBytes(alarms.heapReport().budgets().heapBytes())
                 .setHeapIsTight(alarms.heapReport().isUnderPressure())
                 .setEntryBytesMax(node.entryBytesMax())

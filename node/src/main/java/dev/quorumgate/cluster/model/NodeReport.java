@@ -69,7 +69,7 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
 
     /**
      * Returns the commit index that the node knew {@link ClusterView#LAG_MAX} ago. Returns an estimate if the node has
-     * just started, or runs an older version.
+     * just started.
      */
     public long overdueIndex() {
         return message.hasOverdueIndex() ? message.getOverdueIndex() : commitIndex() - ESTIMATED_RECENT_ENTRIES;
@@ -177,18 +177,13 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
         return message.getLogFormatMax();
     }
 
-    /**
-     * Returns the size of the largest log entry that the node can store, or 0 if its version does not report the limit.
-     */
+    /** Returns the size of the largest log entry that the node can store. */
     public int entryBytesMax() {
         return message.getEntryBytesMax();
     }
 
-    /** Returns the node's heap status, or empty if its version does not report the heap. */
-    public Optional<Heap> heap() {
-        return message.getHeapBytes() <= 0
-                ? Optional.empty()
-                : Optional.of(new Heap(new HeapBudgets(message.getHeapBytes()), message.getHeapIsTight()));
+    public Heap heap() {
+        return new Heap(new HeapBudgets(message.getHeapBytes()), message.getHeapIsTight());
     }
 
     /** Returns why the leader rejects pushes, or empty if pushes are accepted or the node is not the leader. */

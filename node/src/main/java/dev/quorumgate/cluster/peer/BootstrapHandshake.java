@@ -59,7 +59,7 @@ public final class BootstrapHandshake {
         // cluster.
         boolean joinedLater = identity.id().suffix().isPresent();
         boolean hasJoined = identity.origin() == DataDirectory.Identity.Origin.JOINED && identity.hasParticipated();
-        if (isRestorePending() || (!isSameCluster(request.getClusterId(), identity) && !hasJoined)) {
+        if (isRestorePending() || (!request.getClusterId().equals(identity.handshakeId()) && !hasJoined)) {
             return reply.setVerdict(GreetReply.Verdict.OTHER_MEMBERS).build();
         }
         if (request.getNodeId().equals(identity.node())) {
@@ -80,14 +80,6 @@ public final class BootstrapHandshake {
             return GreetReply.Stage.BEGINNING;
         }
         return isConfirmed ? GreetReply.Stage.CONFIRMED : GreetReply.Stage.MEMBER;
-    }
-
-    /**
-     * Returns whether the ID in a handshake matches this node's handshake ID, or its cluster ID, which a downgraded
-     * node sends instead.
-     */
-    private static boolean isSameCluster(String handshakeId, DataDirectory.Identity identity) {
-        return handshakeId.equals(identity.handshakeId()) || handshakeId.equals(identity.clusterId());
     }
 
     /**

@@ -4,16 +4,15 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.common.grpc.CallFailure;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.NodeId;
 import dev.quorumgate.storage.directory.NodeIdentity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -30,14 +29,11 @@ public final class JoinLoop {
 
     private final List<String> addresses;
     private final Member self;
-    private final VersionInfo versionInfo;
+    private final String version;
     private final NodeIdentity localIdentity;
     private final PeerClient client;
-    private final Set<String> discoveredAddresses = new LinkedHashSet<>();
+    private List<Member> discoveredMembers = List.of();
     private String lastStatus = "";
-
-    /** This node's software version, and the highest log and store formats that it can read. */
-    public record VersionInfo(String version, int logFormatMax, int storeFormatMax) {}
 
     /**
      * Creates the loop.
@@ -45,32 +41,29 @@ public final class JoinLoop {
      * @param addresses the admin addresses of some members, as {@code host:port}
      */
     public JoinLoop(
-            List<String> addresses,
-            Member self,
-            VersionInfo versionInfo,
-            NodeIdentity localIdentity,
-            PeerClient client) {
+            List<String> addresses, Member self, String version, NodeIdentity localIdentity, PeerClient client) {
         this.addresses = List.copyOf(addresses);
         this.self = self;
-        this.versionInfo = versionInfo;
+        this.version = version;
         this.localIdentity = localIdentity;
         this.client = client;
     }
 
     /**
-     * Blocks until a member responds with the cluster ID, and stores the ID.
+     * Asks to join, and repeats the request until the cluster ID is known and stored.
      *
      * @param progress receives a status message whenever the reason for waiting changes
+     * @return the cluster's members, or an empty list if no response has listed them
      * @throws IOException if the cluster rejects this node in its current state; the message gives the reason and the
      *     remedy
      */
-    public void awaitClusterId(Consumer<String> progress) throws IOException, InterruptedException {
+    public List<Member> awaitClusterId(Consumer<String> progress) throws IOException, InterruptedException {
+        attemptJoin(false, progress);
         while (localIdentity.clusterId().isEmpty()) {
+            Thread.sleep(REQUEST_INTERVAL.toMillis());
             attemptJoin(false, progress);
-            if (localIdentity.clusterId().isEmpty()) {
-                Thread.sleep(REQUEST_INTERVAL.toMillis());
-            }
         }
+        return discoveredMembers;
     }
 
     /**
@@ -113,8 +106,8 @@ public final class JoinLoop {
             if (localIdentity.clusterId().isEmpty()) {
                 localIdentity.update(identity -> identity.withClusterId(waiting.getClusterId()));
             }
-            discoveredAddresses.clear();
-            waiting.getMembersList().forEach(member -> discoveredAddresses.add(member.getAdminAddress()));
+            discoveredMembers =
+                    waiting.getMembersList().stream().map(Member::fromProto).toList();
             status = "is waiting to be added: " + waiting.getNextStep();
         } else if (reply.isPresent()) {
             status = "is being added and is catching up";
@@ -132,7 +125,8 @@ public final class JoinLoop {
     private Optional<JoinReply> sendToAnyMember(boolean ready, Consumer<String> failures)
             throws IOException, InterruptedException {
         List<String> candidates = new ArrayList<>(addresses);
-        discoveredAddresses.stream()
+        discoveredMembers.stream()
+                .map(Member::adminAddress)
                 .filter(address -> !addresses.contains(address))
                 .forEach(candidates::add);
         for (String address : candidates) {
@@ -162,9 +156,8 @@ public final class JoinLoop {
                 .setNode(self.toProto())
                 .setIncarnation(identity.incarnation())
                 .setFormerly(identity.previousId().map(NodeId::toString).orElse(""))
-                .setVersion(versionInfo.version())
-                .setLogFormatMax(versionInfo.logFormatMax())
-                .setStoreFormatMax(versionInfo.storeFormatMax())
+                .setVersion(version)
+                .setLogFormatMax(LogFormat.NEWEST)
                 .setReady(ready)
                 .build();
     }

@@ -295,7 +295,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
      * must not be mistaken for that member.
      */
     private boolean rejectIfOtherRecipient(String recipientId, StreamObserver<?> observer) {
-        if (recipientId.isEmpty() || recipientId.equals(requests.id().toString())) {
+        if (recipientId.equals(requests.id().toString())) {
             return false;
         }
         observer.onError(Status.FAILED_PRECONDITION

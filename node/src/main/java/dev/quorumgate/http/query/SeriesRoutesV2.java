@@ -17,10 +17,7 @@ import dev.quorumgate.state.select.SelectorParser;
 import io.javalin.http.Context;
 import java.util.OptionalLong;
 
-/**
- * Handles {@code /api/v2/series}, which deletes individual series from one group. The route is separate from the
- * group's route, so that an older node cannot delete the whole group instead.
- */
+/** Handles {@code /api/v2/series}, which deletes individual series from one group. */
 public final class SeriesRoutesV2 {
     private static final String BASE = "/api/v2/series";
     private static final String EXACT = "exact";

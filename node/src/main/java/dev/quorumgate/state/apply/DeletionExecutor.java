@@ -137,9 +137,7 @@ final class DeletionExecutor {
         return resumeKey.isPresent() ? OptionalLong.empty() : OptionalLong.of(count[0]);
     }
 
-    /**
-     * Deletes all matching groups within one log entry, for compatibility with entries and nodes of earlier versions.
-     */
+    /** Deletes all matching groups within one log entry, as the entries of earlier versions require. */
     private Outcome deleteMatchingInOneEntry(Command.DeleteMatching command) {
         List<Group> matching;
         try {

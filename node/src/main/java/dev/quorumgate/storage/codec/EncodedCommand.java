@@ -6,11 +6,10 @@ import com.google.protobuf.ByteString;
  * A command that has been serialized for a log entry.
  *
  * @param bytes a serialized {@code quorumgate.log.v1.Command}
- * @param format the lowest log format that supports the command
  * @param storesData true if the command stores data, as opposed to deleting data or changing rules
  * @param uncompressedBytes the command's size before its families were compressed, or 0 if they are not compressed
  */
-public record EncodedCommand(ByteString bytes, int format, boolean storesData, int uncompressedBytes) {
+public record EncodedCommand(ByteString bytes, boolean storesData, int uncompressedBytes) {
     public int size() {
         return bytes.size();
     }

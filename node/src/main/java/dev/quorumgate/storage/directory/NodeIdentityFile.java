@@ -12,17 +12,14 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts a node's identity to and from the properties in the identity file. Format 1 can describe only a cluster's
- * initial members. It is still written for them, so that older versions can read the file.
+ * Converts a node's identity to and from the properties in the identity file. Format 1, which is only read, can
+ * describe only a cluster's initial members.
  */
 final class NodeIdentityFile {
     private static final String INITIAL_MEMBER_FORMAT = "1";
     private static final String CURRENT_FORMAT = "2";
 
-    /**
-     * The property which records that the Raft term and vote have been written. Older versions ignore the property, and
-     * drop it when they rewrite the file.
-     */
+    /** The property which records that the Raft term and vote have been written. */
     private static final String USED_PROPERTY = "used";
 
     private NodeIdentityFile() {}
@@ -69,27 +66,21 @@ final class NodeIdentityFile {
 
     static Map<String, String> toProperties(Identity identity) {
         Map<String, String> properties = new TreeMap<>(Map.of(
-                "format", INITIAL_MEMBER_FORMAT,
+                "format", CURRENT_FORMAT,
                 "node", identity.node(),
                 "cluster", identity.clusterId(),
                 "incarnation", identity.incarnation(),
                 "initial-members", identity.initialMembers(),
-                "founded", Boolean.toString(identity.hasParticipated())));
+                "founded", Boolean.toString(identity.hasParticipated()),
+                "origin", formatEnum(identity.origin()),
+                "state", formatEnum(identity.state()),
+                "peer", identity.id().toString()));
         if (identity.hasRaftMetadata()) {
             properties.put(USED_PROPERTY, Boolean.toString(true));
         }
-        boolean isInitialMember = identity.origin() == Identity.Origin.FOUNDED
-                && identity.state() == Identity.State.MEMBER
-                && identity.id().toString().equals(identity.node());
-        if (!isInitialMember) {
-            properties.put("format", CURRENT_FORMAT);
-            properties.put("origin", formatEnum(identity.origin()));
-            properties.put("state", formatEnum(identity.state()));
-            properties.put("peer", identity.id().toString());
-            identity.previousId().ifPresent(id -> properties.put("formerly", id.toString()));
-            identity.removalReason().ifPresent(reason -> properties.put("removed-because", reason));
-            identity.announcedAddress().ifPresent(address -> properties.put("announced", address));
-        }
+        identity.previousId().ifPresent(id -> properties.put("formerly", id.toString()));
+        identity.removalReason().ifPresent(reason -> properties.put("removed-because", reason));
+        identity.announcedAddress().ifPresent(address -> properties.put("announced", address));
         return properties;
     }
 

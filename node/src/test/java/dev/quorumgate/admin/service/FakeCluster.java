@@ -9,7 +9,6 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.StopPermission;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
-import dev.quorumgate.proto.admin.NodeReport.StopState;
 import dev.quorumgate.proto.admin.Role;
 import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
@@ -41,9 +40,6 @@ public class FakeCluster implements ClusterAdmin {
 
     /** The name of the member that reports the leader role. */
     String reportedLeader = "";
-
-    /** The names of the members on an older version, whose reports have no stop state. */
-    final Set<String> oldVersionMembers = new TreeSet<>();
 
     private final Map<String, StopPermission> permissions = new TreeMap<>();
 
@@ -119,10 +115,7 @@ public class FakeCluster implements ClusterAdmin {
                         .map(Member::toProto)
                         .toList())
                 .setDrained(drained.contains(member.name()))
-                .setStopState(
-                        oldVersionMembers.contains(member.name())
-                                ? StopState.STOP_STATE_UNSPECIFIED
-                                : stopPermissionOf(member.name()).state())
+                .setStopState(stopPermissionOf(member.name()).state())
                 .setMarkedIndex(barrierIndex)
                 .setMarkedHash(hash)
                 .setMarkedGroups(groups)

@@ -244,21 +244,6 @@ class SafeStopCheckTest {
     }
 
     /**
-     * A node on the older version waits for drained nodes whose names sort earlier, so those nodes return to service to
-     * avoid a deadlock.
-     */
-    @ParameterizedTest
-    @CsvSource({"n1, true", "n3, false"})
-    void drainedNodeOnOlderVersionStopsFirst(String oldVersionNode, boolean staysDrained) throws Exception {
-        createCluster(3);
-        cluster.oldVersionMembers.add(oldVersionNode);
-        cluster.drained.addAll(List.of(oldVersionNode, "n2"));
-
-        assertThat(requestStop("n2")).isEqualTo(Stop.COSTS_MAJORITY);
-        assertThat(cluster.drained.contains("n2")).isEqualTo(staysDrained);
-    }
-
-    /**
      * Requests a stop on each node, in a random interleaving, and returns how many nodes may stop. One thread runs at a
      * time, until it next fetches a member report.
      */

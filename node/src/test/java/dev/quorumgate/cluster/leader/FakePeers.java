@@ -6,7 +6,6 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.cluster.reports.ClusterPeers;
 import dev.quorumgate.cluster.reports.LocalState;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
@@ -26,7 +25,7 @@ final class FakePeers implements ClusterPeers {
     boolean isLeader = true;
     long term = 7;
     boolean isDrained;
-    int recordedFormat = LogFormat.READ_BY_ALL;
+    int recordedFormat;
     TableQuota quota = TableQuota.UNLIMITED;
     Duration timeAhead = Duration.ZERO;
     int formatRecordings;

@@ -11,6 +11,7 @@ import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.cluster.reports.MemberReports;
 import dev.quorumgate.cluster.reports.ReportPoller;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Clock;
@@ -28,7 +29,7 @@ import org.junit.jupiter.api.Test;
  * non-voter.
  */
 class LeaderControlLoopTest {
-    private static final int FORMAT = 9;
+    private static final int FORMAT = LogFormat.OLDEST_WRITTEN + 1;
     private static final int ENTRY_BYTES = 1000;
     private static final long HEAP = 1L << 30;
     private static final long SMALL_HEAP = 1L << 27;
@@ -59,8 +60,8 @@ class LeaderControlLoopTest {
         assertThat(admission.hasEntryLimits()).isFalse();
         assertThat(peers.formatRecordings).isZero();
 
-        respond(peers.drainPendingRequests(), n2, n3.logFormatMax(8), n4);
-        assertThat(admission.commonFormat()).isEqualTo(8);
+        respond(peers.drainPendingRequests(), n2, n3.logFormatMax(FORMAT - 1), n4);
+        assertThat(admission.commonFormat()).isEqualTo(FORMAT - 1);
         assertThat(peers.formatRecordings).isPositive();
     }
 
@@ -117,7 +118,7 @@ class LeaderControlLoopTest {
         runRounds(1, n2, n3.role(RaftStatus.Role.NONE), n4);
         assertThat(admission.commonFormat()).isEqualTo(FORMAT);
 
-        peers.recordedFormat = 8;
+        peers.recordedFormat = LogFormat.OLDEST_WRITTEN;
         runRounds(1, n2, n3, n4);
         assertThat(admission.commonFormat()).isZero();
     }
@@ -132,9 +133,9 @@ class LeaderControlLoopTest {
         respond(requests.subList(2, 3));
         assertThat(admission.commonFormat()).isEqualTo(FORMAT);
 
-        runRounds(1, n2, n3, n4.logFormatMax(8));
+        runRounds(1, n2, n3, n4.logFormatMax(FORMAT - 1));
         runRounds(60, n2, n3);
-        assertThat(admission.commonFormat()).isEqualTo(8);
+        assertThat(admission.commonFormat()).isEqualTo(FORMAT - 1);
     }
 
     @Test
@@ -152,7 +153,10 @@ class LeaderControlLoopTest {
         runRounds(
                 1,
                 n2,
-                n3.heapBytes(SMALL_HEAP).entryBytesMax(100).logFormatMax(8).markImpaired(),
+                n3.heapBytes(SMALL_HEAP)
+                        .entryBytesMax(100)
+                        .logFormatMax(FORMAT - 1)
+                        .markImpaired(),
                 n4);
 
         peers.members = peers.members.withoutMember(SampleReport.member("n3"));
@@ -165,8 +169,8 @@ class LeaderControlLoopTest {
     }
 
     @Test
-    void entrySizeLimitIgnoresNonVotersAndUnreportedSizes() {
-        runRounds(1, n2, n3.entryBytesMax(0), n4.entryBytesMax(100));
+    void entrySizeLimitIgnoresNonVoters() {
+        runRounds(1, n2, n3, n4.entryBytesMax(100));
 
         assertThat(admission.entryRejectionReason(ENTRY_BYTES)).isEmpty();
     }

@@ -13,18 +13,14 @@ import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.ReadIndexResult;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.common.grpc.RpcServer;
-import dev.quorumgate.proto.peer.GreetReply;
-import dev.quorumgate.proto.peer.GreetRequest;
 import dev.quorumgate.proto.peer.IsMemberReply;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
-import dev.quorumgate.proto.peer.PeerServiceGrpc;
 import dev.quorumgate.storage.codec.Proposal;
 import dev.quorumgate.storage.directory.BootstrapIds;
 import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.NodeId;
 import dev.quorumgate.storage.directory.NodeIdentity;
-import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -55,7 +51,6 @@ class InitialBootstrapTest {
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
     private InitialMembers members;
-    private String legacyMemberName = "";
 
     /** A node that only sends and serves bootstrap handshakes. */
     private final class Node implements AutoCloseable {
@@ -106,14 +101,7 @@ class InitialBootstrapTest {
                         @Override
                         public void onForeignClusterRequest(String clusterId, String peerId) {}
                     });
-            server = RpcServer.start(
-                    address,
-                    Optional.empty(),
-                    1 << 20,
-                    List.of(
-                            name.equals(legacyMemberName)
-                                    ? withLegacyHandshake(endpoint).bindService()
-                                    : endpoint.bindService()));
+            server = RpcServer.start(address, Optional.empty(), 1 << 20, List.of(endpoint.bindService()));
             RpcChannels channels = new RpcChannels(Optional.empty());
             PeerClient client = new PeerClient(identity::clusterId, channels);
             resources.push(endpoint);
@@ -233,16 +221,6 @@ class InitialBootstrapTest {
         late.start().join();
 
         assertThat(late.clusterId()).isEqualTo(first.clusterId()).isEqualTo(second.clusterId());
-    }
-
-    @Test
-    void bootstrapsWithMemberOfOlderVersion() throws Exception {
-        legacyMemberName = "n2";
-
-        List<Node> nodes = bootstrapCluster();
-
-        assertThat(nodes.get(0).clusterId()).isEqualTo(BootstrapIds.deriveHandshakeId(members.toCanonicalString()));
-        assertThat(nodes.get(2).clusterId()).isEqualTo(BootstrapIds.deriveHandshakeId(members.toCanonicalString()));
     }
 
     @Test
@@ -497,32 +475,6 @@ class InitialBootstrapTest {
 
     private Path lostDirectoryPath(Node node) {
         return temp.resolve("lost").resolve(node.handshake.identity().incarnation());
-    }
-
-    /** Wraps an endpoint so that its handshake responses omit the cluster ID and stage, as early versions did. */
-    private static PeerServiceGrpc.PeerServiceImplBase withLegacyHandshake(PeerEndpoint endpoint) {
-        return new PeerServiceGrpc.PeerServiceImplBase() {
-            @Override
-            public void greet(GreetRequest request, StreamObserver<GreetReply> observer) {
-                endpoint.greet(request, new StreamObserver<>() {
-                    @Override
-                    public void onNext(GreetReply reply) {
-                        observer.onNext(
-                                reply.toBuilder().clearClusterId().clearStage().build());
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        observer.onError(failure);
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        observer.onCompleted();
-                    }
-                });
-            }
-        };
     }
 
     /** A stub for the peer requests other than the handshake, which these tests never send. */

@@ -46,7 +46,10 @@ final class FormatConstants {
     private static final List<String> EXEMPT = List.of(
             // The range of formats that this version supports.
             "LogFormat.NEWEST",
-            "LogFormat.READ_BY_ALL",
+            "LogFormat.OLDEST_WRITTEN",
+            "LogFormat.OLDEST_PEER_VERSION",
+            // Recorded and since deleted. It only chose the format to write.
+            "RulesCodec.SCHEDULE_OF_FORMAT_7",
             // Human-readable messages and their length limits.
             "ExportExecutor.EVICTED_SENDER_MESSAGE",
             "Hint.Repeated",
@@ -104,6 +107,10 @@ final class FormatConstants {
         return constants.values;
     }
 
+    static boolean isExempt(String name) {
+        return EXEMPT.stream().anyMatch(exempt -> isWithin(name, exempt));
+    }
+
     /** Returns whether the dotted name equals {@code outer} or names a member nested in it. */
     static boolean isWithin(String name, String outer) {
         return name.equals(outer) || name.startsWith(outer + ".");
@@ -130,7 +137,7 @@ final class FormatConstants {
     }
 
     private void addConstant(String name, Object value, boolean isEnumConstant) throws IllegalAccessException {
-        if (EXEMPT.stream().anyMatch(exempt -> isWithin(name, exempt))) {
+        if (isExempt(name)) {
             return;
         }
         if (value instanceof Warning.Kind kind) {

@@ -41,7 +41,7 @@ final class RecordedConstants {
             for (String[] move : moves) {
                 name = FormatConstants.isWithin(name, move[1]) ? move[2] + name.substring(move[1].length()) : name;
             }
-            if (!recorded[1].equals(current.get(name))) {
+            if (!FormatConstants.isExempt(name) && !recorded[1].equals(current.get(name))) {
                 differences.add(name + " was " + recorded[1] + ", and is " + current.getOrDefault(name, "missing"));
             }
         }

@@ -153,7 +153,7 @@ class BackupRewindTest {
     private static StateView replayAt(List<Batch> log, long timeNanos) {
         StateView groups = CommandExecutor.apply(
                         StateView.EMPTY,
-                        new Batch(0, timeNanos, List.of(), LogFormat.READ_BY_ALL, OptionalLong.empty()))
+                        new Batch(0, timeNanos, List.of(), LogFormat.MATCHING_LIMIT, OptionalLong.empty()))
                 .next()
                 .withAppliedIndex(-1);
         for (Batch batch : log) {

@@ -100,37 +100,6 @@ class ManualTest extends SharedServer {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "docker/OPERATING.md",
-                "docker/README.md",
-                "docker/runbooks/README.md",
-                "docker/runbooks/QuorumgateGroupOld.md",
-                "docs/runbooks/QuorumgateGroupFails.md",
-                "docs/cli.md#exit-codes",
-                "docs/configuration.md#flags",
-                "docs/differences.md",
-                "docs/jobs.md#report-a-run-with-curl",
-                "docs/jobs.md#retire-a-job",
-                "docs/jobs.md#states",
-                "docs/jobs.md#with-tls-and-a-password",
-                "docs/older-versions.md",
-                "docs/operating/failures.md",
-                "docs/operating/members.md",
-                "docs/operating/recovery.md#an-entry-cannot-be-applied",
-                "docs/operating/sharding.md",
-                "docs/operating/systemd.md",
-                "docs/performance.md",
-                "docs/pushgateway.md",
-                "docs/schedules.md",
-                "docs/security.md#renew-certificates",
-                "docs/simulation.md"
-            })
-    void linksOfEarlierReleasesKeepWorking(String link) throws IOException {
-        assertLinkWorks("an earlier release", link);
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
                 "../openapi.json",
                 "page.js",
                 "docs/images",

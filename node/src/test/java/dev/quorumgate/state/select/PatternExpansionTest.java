@@ -2,11 +2,6 @@ package dev.quorumgate.state.select;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.state.apply.TestRules;
-import dev.quorumgate.state.command.LogFormat;
-import dev.quorumgate.storage.codec.CommandCodec;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,7 +13,6 @@ class PatternExpansionTest {
     void allowsConsecutiveRepetitions(String hexDigit) throws InvalidSelectorException {
         String pattern = WORKER.replace("H", hexDigit);
 
-        assertThat(PatternExpansion.isWithinLimitIfNested(pattern)).isFalse();
         assertThat(LabelMatcher.of("a", LabelMatcher.Operator.MATCHES, pattern)
                         .matches("worker-3F2504E0-4f89-11D3-9a0c-0305E82C3301"))
                 .isTrue();
@@ -47,15 +41,5 @@ class PatternExpansionTest {
     void rejectsNestedRepetitionsThatAreApartFromTheirGroup(String gap) {
         assertThat(PatternExpansion.isWithinLimit("((a{1000})X{1000})X{1000}".replace("X", gap)))
                 .isFalse();
-    }
-
-    @Test
-    void newlyAllowedPatternNeedsFormat12() {
-        String rules = "rules: [{match: 'instance=~\"%s\"', max_groups: 1}]";
-
-        assertThat(Stream.of("[0-9a-f]", "[0-9a-fA-F]")
-                        .map(hexDigit -> rules.formatted(WORKER.replace("H", hexDigit)))
-                        .map(text -> CommandCodec.encode(TestRules.set(text)).format()))
-                .containsExactly(LogFormat.RULES, LogFormat.CORRECTED_COUNTS);
     }
 }

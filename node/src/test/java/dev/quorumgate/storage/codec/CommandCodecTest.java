@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.quorumgate.gateway.rules.JobSettingsParser;
-import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.log.Command;
 import dev.quorumgate.proto.log.Family;
 import dev.quorumgate.proto.log.LogEntry;
-import dev.quorumgate.proto.log.Outcomes;
 import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.RandomLog;
@@ -25,15 +23,12 @@ import dev.quorumgate.state.command.Command.Signal;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
-import dev.quorumgate.state.command.PushLimits;
-import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -44,12 +39,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.UUID;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -77,34 +69,30 @@ class CommandCodecTest {
     }
 
     @Test
-    void conditionalRulesUpdateRequiresFormat8() throws IOException {
+    void roundTripsConditionalRulesUpdateInFormatOfPreviousRelease() throws IOException {
         SetRules change = new SetRules(Rules.NONE, OptionalLong.of(0));
 
         Batch decoded =
                 CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(change)))));
 
         assertThat(decoded.commands()).containsExactly(change);
-        assertThat(decoded.format()).isEqualTo(8);
+        assertThat(decoded.format()).isEqualTo(12);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"[]", "[build, pod]"})
-    void ruleWithRunLabelsRequiresFormat9(String names) throws IOException {
+    void roundTripsRuleWithRunLabels(String names) throws IOException {
         SetRules change = TestRules.set("rules: [{match: '{}', run_labels: " + names + "}]");
 
         Batch decoded =
                 CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(change)))));
 
         assertThat(decoded.commands()).containsExactly(change);
-        assertThat(decoded.format()).isEqualTo(9);
     }
 
-    /**
-     * Guards against losing a ping's run during an upgrade, which would happen if the ping required a newer log format.
-     */
     @ParameterizedTest
     @ValueSource(strings = {"", "none", "build,pod"})
-    void pingWithRunLabelsAndHostRequiresOnlyFormat7(String names) throws IOException {
+    void roundTripsPingWithRunLabelsAndHost(String names) throws IOException {
         JobSettings settings =
                 JobSettingsParser.parse(Map.of("run_labels", List.of(names))).settings();
         Ping ping = new Ping(
@@ -114,7 +102,6 @@ class CommandCodecTest {
                 CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(ping)))));
 
         assertThat(decoded.commands()).containsExactly(ping);
-        assertThat(decoded.format()).isEqualTo(7);
     }
 
     /** A log format 1 entry with a push, a failure and a deletion, written by a version without cardinality limits. */
@@ -142,45 +129,6 @@ class CommandCodecTest {
     }
 
     @Test
-    void usesLowestLogFormatThatSupportsCommand() throws IOException {
-        StoreLimits limits = new StoreLimits(5, StoreLimits.NONE);
-        GroupingKey key = TestPushes.key("a");
-        dev.quorumgate.state.command.Command limited = TestPushes.command(
-                key,
-                dev.quorumgate.state.command.Command.Scope.GROUP,
-                new PushPolicy(true, PushLimits.UNLIMITED, limits),
-                "test");
-
-        assertThat(formatOf(TestPushes.put(key))).isEqualTo(1);
-        assertThat(formatOf(TestPushes.failure(key, "because"))).isEqualTo(1);
-        assertThat(formatOf(new dev.quorumgate.state.command.Command.Delete(key)))
-                .isEqualTo(1);
-        assertThat(formatOf(limited)).isEqualTo(2);
-        assertThat(formatOf(new dev.quorumgate.state.command.Command.RecordFailure(key, "", limits, "")))
-                .isEqualTo(2);
-        assertThat(formatOf(((dev.quorumgate.state.command.Command.Push) TestPushes.put(key))
-                        .asImport(new dev.quorumgate.state.command.Command.ImportMetadata(1, 0))))
-                .isEqualTo(4);
-        assertThat(formatOf(new dev.quorumgate.state.command.Command.Wipe())).isEqualTo(2);
-        assertThat(formatOf(new dev.quorumgate.state.command.Command.PushGroups(List.of())))
-                .isEqualTo(2);
-        assertThat(formatOf(new dev.quorumgate.state.command.Command.DeleteMatching(
-                        GroupSelector.ALL,
-                        OptionalLong.empty(),
-                        dev.quorumgate.state.command.Command.DeleteMatching.UNLIMITED_STEPS,
-                        OptionalLong.empty())))
-                .isEqualTo(2);
-        assertThat(formatOf(new dev.quorumgate.state.command.Command.DeleteMatching(
-                        GroupSelector.ALL, OptionalLong.empty(), 0, OptionalLong.of(5))))
-                .isEqualTo(3);
-    }
-
-    private static int formatOf(dev.quorumgate.state.command.Command command) throws IOException {
-        return LogEntry.parseFrom(CommandCodec.encode(List.of(CommandCodec.encode(command))))
-                .getFormatVersion();
-    }
-
-    @Test
     void roundTripsRulesClientRequestsAndPings() throws IOException {
         List<Batch> batches = new ArrayList<>(new RandomRuleLog(1, StateView.EMPTY).generateBatches(1000));
         batches.addAll(new RandomRunLog(1).generateBatches(300));
@@ -191,29 +139,6 @@ class CommandCodecTest {
             assertThat(CommandCodec.decode(1, ByteBuffer.wrap(entry)).commands())
                     .isEqualTo(batch.commands());
         }
-    }
-
-    @Test
-    void leaderUsesFormat6OnlyForEntriesWithRules() {
-        List<Proposal> batches = Stream.of(TestPushes.put(TestPushes.key("a")), TestRules.set("rules: []"))
-                .map(command -> new Proposal(
-                        new Proposal.Id(Proposal.newClientId(), 1),
-                        CommandCodec.encode(List.of(CommandCodec.encode(command)))))
-                .toList();
-
-        assertThat(CommandCodec.chooseEntryFormat(
-                        new ByteArrayInputStream(batches.get(0).entry()), 6))
-                .isEqualTo(5);
-        assertThat(CommandCodec.chooseEntryFormat(new ByteArrayInputStream(CommandCodec.merge(batches)), 6))
-                .isEqualTo(6);
-    }
-
-    @Test
-    void leaderUsesFormat7ForPlainPushOnceClusterSupportsIt() {
-        byte[] push = CommandCodec.encode(List.of(CommandCodec.encode(TestPushes.put(TestPushes.key("a")))));
-
-        assertThat(CommandCodec.chooseEntryFormat(new ByteArrayInputStream(push), 7))
-                .isEqualTo(7);
     }
 
     @Test
@@ -231,31 +156,10 @@ class CommandCodecTest {
                 CommandCodec.encode(steps.stream().map(CommandCodec::encode).toList());
 
         assertThat(CommandCodec.decode(1, ByteBuffer.wrap(entry)).commands()).isEqualTo(steps);
-        assertThat(formatOf(steps.get(1)))
-                .as("an earlier version ignores the new fields")
-                .isEqualTo(5);
-        assertThat(formatOf(steps.get(2))).isEqualTo(7);
     }
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "expected_every: 1h | 6",
-                "expected_every: never | 7",
-                "schedule: \"@daily\" | 7",
-                "grace: 1h | 7",
-                "each_group: true | 7",
-                "failed_when: m == 0 | 7"
-            })
-    void rulesThatAnEarlierVersionWouldMisreadNeedFormat7(String setting, int format) throws IOException {
-        assertThat(formatOf(TestRules.set("rules: [{match: '{}', " + setting + "}]")))
-                .isEqualTo(format);
-    }
-
-    /** Checks that an older node, such as a non-voter, cannot mistake a deferred or unfinished outcome for success. */
     @Test
-    void olderVersionDecodesNewerOutcomeTypesAsUnknown() throws IOException {
+    void roundTripsDeferredAndUnfinishedOutcomes() throws IOException {
         List<Outcome> outcomes = List.of(
                 new Outcome.Deferred(),
                 new Outcome.Unfinished(4, 0, Outcome.ACCEPTED),
@@ -264,15 +168,6 @@ class CommandCodecTest {
         ByteString encoded = OutcomeCodec.encode(outcomes);
 
         assertThat(OutcomeCodec.decode(encoded)).isEqualTo(outcomes);
-        assertThat(Outcomes.parseFrom(encoded).getOutcomesList()).allMatch(each -> each.getForgotten());
-    }
-
-    @Test
-    void rulesRequireFormat6ButAuthenticatedPushDoesNot() throws IOException {
-        assertThat(formatOf(TestRules.set("rules: []"))).isEqualTo(6);
-        assertThat(formatOf(new dev.quorumgate.state.command.Command.Request(
-                        TestPushes.put(TestPushes.key("a")), List.of("ann"), Optional.of(new UUID(1, 2)))))
-                .isEqualTo(1);
     }
 
     @Test

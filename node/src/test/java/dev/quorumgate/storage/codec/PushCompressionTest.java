@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.LogFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -43,7 +42,6 @@ class PushCompressionTest {
         byte[] entry = CommandCodec.encode(List.of(CommandCodec.encode(command, 1000)));
 
         assertThat(entry.length).isLessThan(uncompressed.size() / 10);
-        assertThat(CommandCodec.formatOf(entry)).isEqualTo(LogFormat.CHECKS);
         assertThat(CommandCodec.readUncompressedSize(Arrays.copyOf(entry, CommandCodec.PREFIX_BYTES)))
                 .isEqualTo(uncompressed.size());
         assertThat(CommandCodec.decode(1, ByteBuffer.wrap(entry)).commands()).containsExactly(command);

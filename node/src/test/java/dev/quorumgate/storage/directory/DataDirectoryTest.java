@@ -43,19 +43,22 @@ class DataDirectoryTest {
     }
 
     @Test
-    void writesBootstrapMemberIdentityInFormat1() throws IOException {
+    void writesBootstrapMemberIdentityInFormat2() throws IOException {
         try (DataDirectory directory = DataDirectory.open(temp)) {
             directory.writeIdentity(IDENTITY);
         }
 
-        assertThat(Files.readAllLines(temp.resolve("identity")).subList(1, 7))
+        assertThat(Files.readAllLines(temp.resolve("identity")).subList(1, 10))
                 .containsExactly(
                         "cluster=cluster",
-                        "format=1",
+                        "format=2",
                         "founded=true",
                         "incarnation=incarnation",
                         "initial-members=n1=a:1:2,n2=b:1:2",
-                        "node=n1");
+                        "node=n1",
+                        "origin=founded",
+                        "peer=n1",
+                        "state=member");
     }
 
     @ParameterizedTest

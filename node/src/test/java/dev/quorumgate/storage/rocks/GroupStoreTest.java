@@ -134,39 +134,13 @@ class GroupStoreTest {
         }
     }
 
-    /**
-     * Checks backward compatibility: during an upgrade, a member running an older version may receive the store as a
-     * snapshot.
-     */
     @Test
-    void usesFormat1WithoutJobOrTrashRecords() throws Exception {
+    void writesCurrentStoreFormatForStateOfOldLogFormat() throws Exception {
         applyAndCheckpoint(
                 directory.resolve("live"), new RandomLog(1, 0).generateBatches(20), directory.resolve("checkpoint"));
 
         assertThat(MetaRecord.parseFrom(readOrReplaceMeta(Optional.empty())).getFormatVersion())
-                .isEqualTo(1);
-    }
-
-    @Test
-    void usesFormat2WithJobOrTrashRecords() throws Exception {
-        applyAndCheckpoint(
-                directory.resolve("live"),
-                new RandomLog(1, 0).generateWithRestores(20),
-                directory.resolve("checkpoint"));
-
-        assertThat(MetaRecord.parseFrom(readOrReplaceMeta(Optional.empty())).getFormatVersion())
-                .isEqualTo(2);
-    }
-
-    @Test
-    void usesFormat3WithRules() throws Exception {
-        applyAndCheckpoint(
-                directory.resolve("live"),
-                new RandomRuleLog(1, StateView.EMPTY).generateBatches(200),
-                directory.resolve("checkpoint"));
-
-        assertThat(MetaRecord.parseFrom(readOrReplaceMeta(Optional.empty())).getFormatVersion())
-                .isEqualTo(3);
+                .isEqualTo(6);
     }
 
     /** Does not wait for a flush, because RocksDB blocks writes while two memtables are full. */

@@ -15,14 +15,12 @@ final class AccessCheck {
 
     private AccessCheck() {}
 
-    /** Checks the members' users against the newest access rules. Skips members whose version does not report users. */
+    /** Checks the members' users against the newest access rules. */
     static void run(List<DiagnoseReply> replies, Findings findings) {
-        List<DiagnoseReply> repliesWithAuth =
-                replies.stream().filter(DiagnoseReply::hasLogins).toList();
         Map<String, AuthenticationConfig> authByMember = new HashMap<>();
-        repliesWithAuth.forEach(reply -> authByMember.put(
+        replies.forEach(reply -> authByMember.put(
                 reply.getReport().getMember().getName(), AuthenticationConfig.fromProto(reply.getLogins())));
-        repliesWithAuth.stream()
+        replies.stream()
                 .max(Comparator.comparingLong(reply -> reply.getReport().getAppliedIndex()))
                 .ifPresent(
                         newest -> checkUsers(new AccessUserCheck(newest.getAccessUsersList()), authByMember, findings));

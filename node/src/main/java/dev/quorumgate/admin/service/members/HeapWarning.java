@@ -17,9 +17,7 @@ record HeapWarning(ClusterAdmin admin, LongSupplier trashBytes) {
     /** Returns the warning for a joining node, or an empty string if its heap is large enough or was not reported. */
     String checkNode(Member node) {
         return admin.fetchReport(node, 0, MemberPoll.TIMEOUT)
-                .thenApply(report -> report.heap()
-                        .map(heap -> formatWarning(node, heap.budgets()))
-                        .orElse(""))
+                .thenApply(report -> formatWarning(node, report.heap().budgets()))
                 .exceptionally(failure -> "")
                 .join();
     }

@@ -15,6 +15,8 @@ public interface NodeFaults {
         LOG_FAILED,
         /** This node was removed from the cluster. A restart would fail in the same way. */
         REMOVED,
+        /** Another member is too old to read the entries that this node would write. */
+        OUTDATED_MEMBER,
         /** Ratis stopped for another reason. */
         RAFT_STOPPED
     }

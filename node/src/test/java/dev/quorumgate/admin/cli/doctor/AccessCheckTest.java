@@ -26,14 +26,6 @@ class AccessCheckTest {
                         + " n1, n2 have basic auth for \"etl\"; n3 has no users");
     }
 
-    @Test
-    void skipsMembersOnEarlierVersion() {
-        assertThat(runCheck(
-                        memberReply("n1", "etl").addAccessUsers("etl"),
-                        memberReply("n2").clearLogins()))
-                .containsExactly("OK cluster: n1 has basic auth for \"etl\"");
-    }
-
     private static DiagnoseReply.Builder memberReply(String name, String... users) {
         DiagnoseReply.Builder reply = DiagnoseReply.newBuilder();
         reply.getReportBuilder().getMemberBuilder().setName(name);

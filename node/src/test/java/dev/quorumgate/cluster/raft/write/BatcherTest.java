@@ -13,7 +13,6 @@ import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.OutcomeCodec;
@@ -510,29 +509,6 @@ class BatcherTest {
         assertThat(sent).isEmpty();
     }
 
-    /**
-     * Alternating commands of different log formats, such as pushes with limits and deletions, must still share a
-     * batch.
-     */
-    @Test
-    void batchesCommandsOfDifferentLogFormatsTogether() throws Exception {
-        List<SentBatch> inFlight = fillPipeline();
-        List<Command> commands = List.of(delete("a"), new Command.Wipe(), delete("b"));
-        List<CompletableFuture<Outcome>> outcomes =
-                commands.stream().map(batcher::append).toList();
-
-        inFlight.get(0).accept();
-        SentBatch next = awaitNextBatch();
-        next.accept();
-
-        assertThat(CommandCodec.decode(0, ByteBuffer.wrap(next.proposal.entry()))
-                        .commands())
-                .containsSubsequence(commands);
-        for (CompletableFuture<Outcome> outcome : outcomes) {
-            assertThat(outcome.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
-        }
-    }
-
     /** The other commands in the batch must not wait for the unreadable command to time out. */
     @Test
     void unreadableCommandDoesNotFailRestOfBatch() throws Exception {
@@ -687,11 +663,6 @@ class BatcherTest {
         @Override
         public long appliedIndex() {
             return 0;
-        }
-
-        @Override
-        public int logFormat() {
-            return LogFormat.READ_BY_ALL;
         }
     }
 

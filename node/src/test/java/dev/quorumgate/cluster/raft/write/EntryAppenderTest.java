@@ -30,9 +30,7 @@ class EntryAppenderTest {
     private final BatchResultCache results = new BatchResultCache(Duration.ofMinutes(1));
     private final List<Entry> log = new CopyOnWriteArrayList<>();
     private volatile long term = 1;
-    private volatile boolean canMergeBatches = true;
-    private final EntryAppender appender =
-            new EntryAppender(new FakeLog(), batch -> Optional.empty(), results, () -> canMergeBatches);
+    private final EntryAppender appender = new EntryAppender(new FakeLog(), batch -> Optional.empty(), results);
 
     private record Entry(Proposal proposal, CompletableFuture<Long> applied) {}
 
@@ -74,17 +72,6 @@ class EntryAppenderTest {
         term = 2;
         assertThat(awaitOutcomes(appender.append(second), 2)).containsExactly(TWO, ONE);
         assertThat(log).hasSize(EntryAppender.IN_FLIGHT_MAX + 1);
-    }
-
-    @Test
-    void doesNotMergeBatchesDuringUpgrade() throws Exception {
-        canMergeBatches = false;
-        fillInFlightSlots();
-        Proposal first = batch(1);
-        assertThat(appender.append(first)).isNotDone();
-        assertThat(appender.append(batch(1))).isNotDone();
-        completeEntry(awaitEntry(0), ONE);
-        assertThat(awaitEntry(EntryAppender.IN_FLIGHT_MAX).proposal).isSameAs(first);
     }
 
     @Test
