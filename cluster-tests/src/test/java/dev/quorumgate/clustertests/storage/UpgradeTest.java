@@ -5,30 +5,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.cluster.recovery.RecoverySources;
 import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
-import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
-import dev.quorumgate.clustertests.harness.OlderBuild;
-import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.programs.Pushgateway;
-import dev.quorumgate.clustertests.harness.shipped.ComposedCluster;
-import dev.quorumgate.clustertests.history.PushLoad;
-import dev.quorumgate.clustertests.history.Scenario;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.storage.rocks.GroupStore;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -38,7 +32,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 
@@ -53,39 +46,45 @@ import org.rocksdb.RocksDB;
 class UpgradeTest {
     private static final int CANNOT_START = 1;
     private static final int CANNOT_APPLY = 10;
-    private static final Path FORMATS = Build.root().resolve("node/src/test/resources/formats");
-    /** The oldest revision whose data and clients later versions must support. */
-    private static final String OLDEST_SUPPORTED = "c496888";
-
-    /** The second-oldest supported revision. It has rules, but does not limit the work per log entry. */
-    private static final String FIRST_WITH_RULES = "bec091d";
-
-    private static final int PUSHES_PER_PHASE = 60;
-    private static final int FIRST_PORT = 11_501;
+    static final Path FORMATS = Build.root().resolve("node/src/test/resources/formats");
+    private static final int FIRST_PORT_OF_OLDEST_CLUSTER = 11_501;
+    private static final int FIRST_PORT_OF_LAGGING_CLUSTER = 11_521;
     private static final String NEWER_FORMAT = "99";
     private static final byte[] META_KEY = {1};
 
     private final NodeAddress address = NodeAddress.onLoopback();
     private final Gateway gateway = new Gateway(address.httpUri());
 
+    static List<Path> releases() throws IOException {
+        return findRecordings(FORMATS.resolve("releases"));
+    }
+
+    /** Returns the recordings of the releases, and of the builds between them that changed a format. */
     static List<Path> recordedVersions() throws IOException {
-        try (Stream<Path> directories = Files.list(FORMATS)) {
-            return directories
-                    .filter(directory -> Files.exists(directory.resolve("data.tar.gz")))
+        return findRecordings(FORMATS);
+    }
+
+    private static List<Path> findRecordings(Path root) throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
+            return files.filter(file -> file.endsWith("data.tar.gz"))
+                    .map(Path::getParent)
                     .sorted()
                     .toList();
         }
     }
 
-    @Test
-    void opensDataDirectoryOfOldestVersion(TestRun run) throws Exception {
-        opensDataDirectoryOfEarlierVersion(recordedVersions().get(0), run);
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("releases")
+    void opensDataDirectoryOfRelease(Path release, TestRun run) throws Exception {
+        startAndPush(createNode(run, unpackDataDirectory(release, run)), release);
     }
 
-    /**
-     * {@code PreviousFormatsTest} is a faster test that replays the log entries and loads the stores of all recorded
-     * versions.
-     */
+    @Test
+    void opensDataDirectoryOfOldestVersion(TestRun run) throws Exception {
+        opensDataDirectoryOfEarlierVersion(FORMATS.resolve("v0.1"), run);
+    }
+
+    /** Also restarts the node, which then reads the files of both versions. */
     @Tag("long")
     @ParameterizedTest(name = "{0}")
     @MethodSource("recordedVersions")
@@ -104,13 +103,8 @@ class UpgradeTest {
         }
         NodeProcess node = createNode(run, data);
 
-        node.start();
-        Await.until("the node is ready", gateway::isReady);
+        startAndPush(node, version);
 
-        Response scrape = scrape();
-        assertThat(scrape.text()).isEqualTo(Files.readString(version.resolve("data-scrape.txt")));
-        node.log().awaitMessage("the cluster uses log format " + LogFormat.NEWEST);
-        assertThat(gateway.push("/job/new", "new 1\n").status()).isEqualTo(200);
         Response written = scrape();
         assertThat(node.stop()).isZero();
         node.start();
@@ -163,138 +157,82 @@ class UpgradeTest {
         assertStartupFails(node, "'" + identity + "' has format 99", "upgrade it, the data is intact");
     }
 
-    /** The members use the ports from the recorded data directories, which are below the range allocated to tests. */
     @Tag("long")
     @Test
     void restartsClusterCreatedByEarlierVersion(TestRun run) throws Exception {
-        Path directory = run.directory("unpacked");
-        Path record = FORMATS.resolve("v0.1/members.tar.gz");
-        Shell.runChecked(List.of("tar", "-xzf", record.toString(), "-C", directory.toString()));
-        List<Member> members = Stream.of(1, 2, 3)
-                .map(i -> Member.of(run, i, directory.resolve("members/n" + i)))
-                .toList();
+        TestCluster cluster = unpackCluster(FORMATS.resolve("v0.1"), FIRST_PORT_OF_OLDEST_CLUSTER, run);
 
         for (int start = 0; start < 2; start++) {
-            for (Member member : members) {
-                member.process().start();
-            }
-            for (Member member : members) {
-                Await.until("all are ready", member.gateway()::isReady);
-                assertThat(member.gateway().scrapePushed().text())
+            cluster.startAll();
+            cluster.awaitAllReady();
+            for (ClusterNode node : cluster.allNodes()) {
+                assertThat(node.gateway().scrapePushed().text())
                         .contains("a{instance=\"\",job=\"before\"} 1\n", "b{instance=\"\",job=\"behind\"} 2\n");
             }
-            for (Member member : members) {
-                assertThat(member.process().stop()).isZero();
+            for (ClusterNode node : cluster.allNodes()) {
+                assertThat(node.process().stop()).isZero();
             }
         }
     }
 
-    @Tag("long")
-    @ParameterizedTest
-    @ValueSource(strings = {OLDEST_SUPPORTED, FIRST_WITH_RULES})
-    void rollingUpgradeFailsNoPush(String revision, TestRun run) throws Exception {
-        Program older = OlderBuild.of(revision);
-        ComposedCluster compose = ComposedCluster.create(run, older, Map.of("QUORUMGATE_RULES_FILE", ""));
-        compose.startNodes();
-        TestCluster cluster = compose.cluster();
-        Gateway balancer = compose.startHaProxy();
-        Scenario scenario = Scenario.startBehindBalancer(run, cluster, balancer);
-        PushLoad load = scenario.startLoad(balancer);
-        int oldNodes = cluster.allNodes().size();
+    /** The member n3 receives the entries that it missed from an upgraded leader, and must apply them in format 11. */
+    @Test
+    void opensStoppedClusterWithLaggingMember(TestRun run) throws Exception {
+        Path recording = FORMATS.resolve("v0.5-log11-lagging");
+        TestCluster cluster = unpackCluster(recording, FIRST_PORT_OF_LAGGING_CLUSTER, run);
+
+        cluster.startAll();
+        cluster.awaitAllReady();
 
         for (ClusterNode node : cluster.allNodes()) {
-            load.awaitMorePushes(PUSHES_PER_PHASE);
-            cluster.cli().runChecked("drain", node.name());
-            assertThat(node.process().stop()).isZero();
-            load.awaitMorePushes(PUSHES_PER_PHASE);
-            ClusterNode upgraded = compose.createUpgradedNode(node, Program.QUORUMGATE);
-            upgraded.start();
-            TestCluster.awaitReady(upgraded);
-            cluster.cli().runChecked("health", "--wait=60s");
-            // Rules need a format that the remaining old nodes cannot read.
-            Cli.Result rules = Cli.of(run, List.of(upgraded.address().admin()))
-                    .runWithInput(
-                            "rules: [{match: 'job=\"none\"', max_groups: 0, expire_after: 1h}]", "rules", "apply", "-");
-            assertThat(rules.exitCode() == 0)
-                    .as("%s", rules)
-                    .isEqualTo(--oldNodes == 0 || revision.equals(FIRST_WITH_RULES));
-            // The new fields of a delete command must have no effect while an old node also applies the command.
-            assertThat(upgraded.gateway().push("/job/gone", "gone 1\n").status())
-                    .isEqualTo(200);
-            assertThat(upgraded.gateway()
-                            .send("DELETE", "/api/v2/groups?match=job%3D%22gone%22", "")
-                            .text())
-                    .contains("\"deleted\":1");
+            assertThat(node.gateway().scrapePushed().text())
+                    .as("on %s", node)
+                    .isEqualTo(Files.readString(recording.resolve("scrape.txt")));
+            node.log().awaitMessage("the cluster uses log format " + LogFormat.NEWEST);
         }
-        assertThat(balancer.push("/job/none", "").status()).isEqualTo(429);
-        load.awaitMorePushes(PUSHES_PER_PHASE);
-        // Pushes that the older version rejects are accepted once all members are upgraded.
-        assertThat(balancer.push("/job/one", "stated 1\n").status()).isEqualTo(200);
-        assertThat(balancer.push("/job/two", "# TYPE stated gauge\nstated 2\n").status())
+        assertThat(cluster.node("n3")
+                        .gateway()
+                        .pushAdd("/job/sums", "calls_total 5\n")
+                        .status())
                 .isEqualTo(200);
-
-        assertThat(balancer.delete("/job/one").status()).isEqualTo(202);
-        assertThat(cluster.cli()
-                        .runChecked("group", "restore", "--match={job=\"one\"}")
-                        .out())
-                .containsPattern("restored +1");
-        scenario.stopAndVerify();
+        assertThat(cluster.awaitEqualStates().text()).contains("calls_total{instance=\"\",job=\"sums\"} 15\n");
+        cluster.cli().runChecked("verify");
     }
 
-    /** A non-voter accepts pushes, so the voters must not switch to a log format that would make the non-voter exit. */
-    @Tag("long")
-    @Test
-    void oldVersionNonVoterKeepsWorkingAfterVoterUpgrade(TestRun run) throws Exception {
-        Program older = OlderBuild.of(FIRST_WITH_RULES);
-        TestCluster cluster = run.cluster().nodes(1).program(older).start();
-        ClusterNode voter = cluster.leader();
-        ClusterNode nonVoter = cluster.addJoiningNode("n2");
-        nonVoter.start();
-        cluster.cli().runChecked("member", "add", nonVoter.address().toMemberSpec("n2"), "--wait=30s");
-        TestCluster.awaitReady(nonVoter);
-        assertThat(voter.process().stop()).isZero();
+    /** Starts a node on a recorded directory, and asserts that it serves the recorded scrape and accepts a push. */
+    private void startAndPush(NodeProcess node, Path recording) throws Exception {
+        node.start();
+        Await.until("the node is ready", gateway::isReady);
 
-        List<String> flags = List.of(
-                "--cluster.node-id=n1",
-                "--cluster.initial-members=" + voter.address().toMemberSpec("n1"),
-                "--web.listen-address=" + voter.address().http(),
-                "--storage.path=" + voter.storage());
-        run.newNode("n1-upgraded", flags).start();
-        Await.until("the voter is ready", voter.gateway()::isReady);
+        assertThat(scrape().text()).isEqualTo(Files.readString(recording.resolve("data-scrape.txt")));
+        node.log().awaitMessage("the cluster uses log format " + LogFormat.NEWEST);
+        assertThat(gateway.push("/job/new", "new 1\n").status()).isEqualTo(200);
+    }
 
-        for (int i = 0; i < PUSHES_PER_PHASE; i++) {
-            assertThat(nonVoter.gateway().push("/job/j", "m " + i + "\n").status())
-                    .isEqualTo(200);
-            assertThat(nonVoter.gateway().scrapePushed().text()).contains("job=\"j\"} " + i + "\n");
+    /** Returns a recorded cluster of three at its original ports, which are below the range allocated to tests. */
+    private static TestCluster unpackCluster(Path recording, int firstPort, TestRun run) throws Exception {
+        Path directory = unpack(recording.resolve("members.tar.gz"), run).resolve("members");
+        Map<String, NodeAddress> addresses = new TreeMap<>();
+        for (int i = 0; i < 3; i++) {
+            int port = firstPort + 3 * i;
+            addresses.put("n" + (i + 1), new NodeAddress("127.0.0.1", port, port + 1, port + 2));
         }
-
-        // The old member could not apply these commands.
-        assertThat(voter.gateway().get("/ping/job/j/1").status()).isEqualTo(503);
-        assertThat(voter.gateway().push("/job/j", "m one\n").status()).isEqualTo(400);
-        Gateway pushgateway = Pushgateway.start(run);
-        assertThat(pushgateway.push("/job/old", "calls_total 1\n").status()).isEqualTo(200);
-        assertThat(Cli.of(run, List.of(voter.address().admin()))
-                        .run("import", pushgateway.url(), "--add-to-totals")
-                        .err())
-                .contains("needs a newer version on n2");
-        assertThat(nonVoter.gateway().push("/job/j", "m 1\n").status()).isEqualTo(200);
-    }
-
-    /** A member of the recorded three-node cluster, at its original addresses. */
-    private record Member(NodeProcess process, Gateway gateway) {
-        static Member of(TestRun run, int number, Path storage) {
-            String members = Stream.of(1, 2, 3)
-                    .map(i -> "n" + i + "=127.0.0.1:" + (FIRST_PORT + 3 * i - 2) + ":" + (FIRST_PORT + 3 * i - 1))
-                    .collect(Collectors.joining(","));
-            String http = "127.0.0.1:" + (FIRST_PORT + 3 * number - 3);
+        String members = addresses.entrySet().stream()
+                .map(member -> member.getValue().toMemberSpec(member.getKey()))
+                .collect(Collectors.joining(","));
+        List<ClusterNode> nodes = new ArrayList<>();
+        addresses.forEach((name, address) -> {
+            Path storage = directory.resolve(name);
             List<String> flags = List.of(
-                    "--cluster.node-id=n" + number,
+                    "--cluster.node-id=" + name,
                     "--cluster.initial-members=" + members,
-                    "--web.listen-address=" + http,
+                    "--web.listen-address=" + address.http(),
                     "--shutdown.delay=0s",
                     "--storage.path=" + storage);
-            return new Member(run.newNode("n" + number, flags), new Gateway(URI.create("http://" + http)));
-        }
+            nodes.add(
+                    new ClusterNode(name, run.newNode(name, flags), address, new Gateway(address.httpUri()), storage));
+        });
+        return TestCluster.of(run.cluster(), nodes);
     }
 
     private Response scrape() throws Exception {
@@ -321,10 +259,14 @@ class UpgradeTest {
                         "--storage.path=" + data));
     }
 
-    private static Path unpackDataDirectory(Path version, TestRun run) throws Exception {
+    static Path unpackDataDirectory(Path version, TestRun run) throws Exception {
+        return unpack(version.resolve("data.tar.gz"), run).resolve("data");
+    }
+
+    private static Path unpack(Path archive, TestRun run) throws Exception {
         Path directory = run.directory("unpacked");
-        Shell.runChecked(List.of("tar", "-xzf", version.resolve("data.tar.gz").toString(), "-C", directory.toString()));
-        return directory.resolve("data");
+        Shell.runChecked(List.of("tar", "-xzf", archive.toString(), "-C", directory.toString()));
+        return directory;
     }
 
     private static Path findFile(Path directory, String namePattern) throws IOException {
