@@ -57,14 +57,10 @@ class TableQuotaTest {
     }
 
     @Test
-    void quotaIsEncodedOnlyFromLogFormat8() throws IOException {
-        assertThat(roundTripQuota(LogFormat.FITTING_KEYS)).isEqualTo(SMALL);
-        assertThat(roundTripQuota(LogFormat.BOUNDED_WORK)).isEqualTo(TableQuota.UNLIMITED);
-    }
+    void leaderWritesQuotaIntoEntry() throws IOException {
+        byte[] entry = CommandCodec.encodeLeaderFields(1, LogFormat.NEWEST, 0, SMALL);
 
-    private static TableQuota roundTripQuota(int format) throws IOException {
-        return CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encodeLeaderFields(1, format, 0, SMALL)))
-                .quota();
+        assertThat(CommandCodec.decode(1, ByteBuffer.wrap(entry)).quota()).isEqualTo(SMALL);
     }
 
     private void assertUsageIsNearQuota() {

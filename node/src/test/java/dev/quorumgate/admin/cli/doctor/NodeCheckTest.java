@@ -42,7 +42,8 @@ class NodeCheckTest {
     @Test
     void reportsOkForHealthyNode() {
         assertThat(runCheck(healthyReply()))
-                .containsExactly("OK ports", "OK clocks", "OK disk", "OK java", "OK file limit", "OK certificates");
+                .containsExactly(
+                        "OK ports", "OK clocks", "OK disk", "OK memory", "OK java", "OK file limit", "OK certificates");
     }
 
     @ParameterizedTest(name = "{index}: {0}")

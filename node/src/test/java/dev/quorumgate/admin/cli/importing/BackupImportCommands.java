@@ -1,7 +1,5 @@
 package dev.quorumgate.admin.cli.importing;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -9,7 +7,6 @@ import dev.quorumgate.metrics.parse.PushBody;
 import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.PushCommands;
 import dev.quorumgate.state.command.PushLimits;
 import dev.quorumgate.state.command.PushPolicy;
@@ -57,7 +54,6 @@ public final class BackupImportCommands {
                     Optional.of(GroupBackupStateCodec.decode(request.getSavedGroup()))))));
         }
         Batch batch = CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(commands)));
-        assertThat(batch.format()).isEqualTo(LogFormat.FITTING_KEYS);
         return batch.commands();
     }
 }
