@@ -21,7 +21,7 @@ record CheckKey(GroupingKey labels) {
 
     /**
      * Returns whether {@code id} refers to this check. The ID may contain a label value of {@code group} in place of a
-     * wildcard, as IDs from version 0.3.0 do for builds and dates.
+     * wildcard, so that a group's own labels select it.
      */
     boolean matchesId(GroupingKey id, GroupingKey group) {
         return id.labels().size() == labels.labels().size()
