@@ -12,6 +12,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.base.Utf8;
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -212,12 +213,12 @@ class ArchitectureTest {
             io.javalin       ; http
             jakarta.servlet  ; http
             org.eclipse.jetty; http
-            tools.jackson    ; metrics.parse.otlp http.json admin.cli
+            tools.jackson    ; metrics.format metrics.parse.otlp http.json admin.cli app.logging
             io.opentelemetry ; metrics.parse.otlp http.otlp
             gg.jte           ; http.pages
-            org.yaml         ; common.yaml admin.cli
+            org.yaml         ; common.text common.yaml admin.cli
             picocli          ; admin.cli
-            org.bouncycastle ; admin.cli.tls
+            org.bouncycastle ; common.tls admin.cli.tls
             ch.qos.logback   ; app.logging
             io.prometheus    ; gateway.telemetry app
             """)
@@ -232,6 +233,7 @@ class ArchitectureTest {
 
     /**
      * RE2J is allowed because it bundles its Unicode tables, so a pattern matches identically on every Java version.
+     * Guava's {@link Utf8} only counts bytes.
      */
     @Test
     void stateMachineUsesNoLibraryExceptRe2jAndProtobuf() {
@@ -242,6 +244,7 @@ class ArchitectureTest {
                         .or(resideInAnyPackage(packagePatterns("common.text", "proto.client")))
                         .or(resideInAnyPackage(
                                 "java..", "org.jspecify..", "com.google.re2j..", "com.google.protobuf.."))
+                        .or(assignableTo(Utf8.class))
                         .or(describe(
                                 "arrays of primitives",
                                 type -> type.getPackageName().isEmpty())))

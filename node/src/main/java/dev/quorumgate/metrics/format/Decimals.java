@@ -1,6 +1,8 @@
 package dev.quorumgate.metrics.format;
 
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
+import tools.jackson.core.io.NumberOutput;
 
 /**
  * Formats numbers for the text exposition formats, without allocating. The output is the shortest decimal that parses
@@ -8,29 +10,24 @@ import java.nio.charset.StandardCharsets;
  *
  * <p>The output must match the Pushgateway's: bucket bounds become values of the {@code le} label, so a different
  * spelling could create a different series.
+ *
+ * <p>Jackson finds the digits, because {@link Double#toString(double)} is not always shortest before JDK 19. It writes
+ * them in Java's layout, which this class changes in place to Go's.
  */
 public final class Decimals {
     /** The maximum length of a formatted number, as in {@code -2.2250738585072014e-308}. */
     public static final int LENGTH_MAX = 24;
 
-    /** The range of decimal exponents outside which numbers are written in scientific notation. */
-    private static final int PLAIN_EXPONENT_MIN = -4;
+    /** Go uses plain notation from {@code 1e-4} to below {@code 1e6}, and Java from {@code 1e-3} to below {@code 1e7}. */
+    private static final double PLAIN_END = 1e6;
 
-    private static final int PLAIN_EXPONENT_MAX = 5;
-    private static final long PLAIN_WHOLE_END = 1_000_000;
+    private static final double JAVA_PLAIN_START = 1e-3;
+    private static final double JAVA_PLAIN_END = 1e7;
 
-    /** Every integer below this limit is exactly representable as a double, so its own digits are the shortest form. */
-    private static final double EXACT_WHOLE_END = 1L << 53;
+    /** Up to this number, Java's layout prefers two close digits to a single one: {@code 4.9E-324} for {@code 5e-324}. */
+    private static final double TINY_MAX = 1e-322;
 
-    /** The smallest number with a given digit count, indexed by that count. */
-    private static final long[] LEAST_OF_LENGTH = new long[19];
-
-    static {
-        for (int length = 2; length < LEAST_OF_LENGTH.length; length++) {
-            LEAST_OF_LENGTH[length] = Math.max(1, LEAST_OF_LENGTH[length - 1]) * 10;
-        }
-    }
-
+    private static final byte[] LEADING_ZEROS = toAsciiBytes("0.000");
     private static final byte[] NAN = toAsciiBytes("NaN");
     private static final byte[] INFINITY = toAsciiBytes("+Inf");
     private static final byte[] NEGATIVE_INFINITY = toAsciiBytes("-Inf");
@@ -45,22 +42,30 @@ public final class Decimals {
      */
     public static int write(double value, byte[] out, int offset) {
         double magnitude = Math.abs(value);
-        if (!(magnitude <= Double.MAX_VALUE)) {
-            return writeNonFinite(value, out, offset);
+        if (magnitude < PLAIN_END && (int) value == value) {
+            return NumberOutput.outputInt((int) value, out, offset);
         }
-        int start = offset;
-        if (value < 0) {
-            out[start++] = '-';
+        if (!Double.isFinite(value)) {
+            return writeLiteral(Double.isNaN(value) ? NAN : value > 0 ? INFINITY : NEGATIVE_INFINITY, out, offset);
         }
-        long integerPart = (long) magnitude;
-        if (integerPart == magnitude && magnitude < EXACT_WHOLE_END) {
-            return integerPart < PLAIN_WHOLE_END
-                    ? writeDigits(integerPart, out, start)
-                    : writeDecimal(integerPart, 0, out, start);
+        if (magnitude <= TINY_MAX) {
+            String oneDigit = String.format(Locale.ROOT, "%.0e", value);
+            if (Double.parseDouble(oneDigit) == value) {
+                return writeLiteral(toAsciiBytes(oneDigit), out, offset);
+            }
         }
-        long bits = Double.doubleToRawLongBits(magnitude);
-        int exponent = ShortestDecimal.decimalExponent(bits);
-        return writeDecimal(ShortestDecimal.decimalDigits(bits, exponent), exponent, out, start);
+        int end = NumberOutput.outputDouble(value, out, offset);
+        if (magnitude >= JAVA_PLAIN_START && magnitude < PLAIN_END) {
+            return end;
+        }
+        int start = value < 0 ? offset + 1 : offset;
+        if (magnitude >= PLAIN_END && magnitude < JAVA_PLAIN_END) {
+            // 1234567.5 becomes 1.2345675e+06.
+            System.arraycopy(out, start + 1, out, start + 2, 6);
+            out[start + 1] = '.';
+            return writeExponent(6, out, trimZeros(out, end));
+        }
+        return convertScientific(out, start, end, magnitude < 1);
     }
 
     /** Returns the output of {@link #write} as a string. */
@@ -69,87 +74,46 @@ public final class Decimals {
         return new String(text, 0, write(value, text, 0), StandardCharsets.ISO_8859_1);
     }
 
-    private static int writeNonFinite(double value, byte[] out, int offset) {
-        byte[] literal = Double.isNaN(value) ? NAN : value > 0 ? INFINITY : NEGATIVE_INFINITY;
-        System.arraycopy(literal, 0, out, offset, literal.length);
-        return offset + literal.length;
+    /** Converts an unsigned number such as {@code 1.5E-7} to Go's layout, and returns its new end. */
+    private static int convertScientific(byte[] out, int start, int end, boolean hasNegativeExponent) {
+        int exponent = 0;
+        int position = end - 1;
+        for (int weight = hasNegativeExponent ? -1 : 1; out[position] != 'E' && out[position] != '-'; weight *= 10) {
+            exponent += weight * (out[position--] - '0');
+        }
+        int digitsEnd = trimZeros(out, hasNegativeExponent ? position - 1 : position);
+        if (exponent != -4) {
+            return writeExponent(exponent, out, digitsEnd);
+        }
+        // 1.5E-4 becomes 0.00015.
+        int fractionDigits = Math.max(0, digitsEnd - start - 2);
+        System.arraycopy(out, start + 2, out, start + LEADING_ZEROS.length + 1, fractionDigits);
+        out[start + LEADING_ZEROS.length] = out[start];
+        return writeLiteral(LEADING_ZEROS, out, start) + 1 + fractionDigits;
     }
 
-    /** Writes {@code digits * 10^exponent} in plain or scientific notation. */
-    private static int writeDecimal(long digits, int exponent, byte[] out, int offset) {
-        long significant = digits;
-        int power = exponent;
-        while (significant % 10 == 0) {
-            significant /= 10;
-            power++;
+    /** Returns the end of a number with a decimal point, without its trailing zeros and a trailing point. */
+    private static int trimZeros(byte[] out, int end) {
+        int last = end - 1;
+        while (out[last] == '0') {
+            last--;
         }
-        // Leave one byte free in front, so that the digits before the decimal point can shift left.
-        int end = writeDigits(significant, out, offset + 1);
-        int count = end - offset - 1;
-        int leadingExponent = power + count - 1;
-        if (leadingExponent < PLAIN_EXPONENT_MIN || leadingExponent > PLAIN_EXPONENT_MAX) {
-            out[offset] = out[offset + 1];
-            out[offset + 1] = '.';
-            return writeExponent(leadingExponent, out, count == 1 ? offset + 1 : end);
-        }
-        if (leadingExponent < 0) {
-            return insertLeadingZeros(leadingExponent, count, out, offset);
-        }
-        // The number has a fraction, because small integers never reach this method.
-        System.arraycopy(out, offset + 1, out, offset, leadingExponent + 1);
-        out[offset + leadingExponent + 1] = '.';
-        return end;
-    }
-
-    /** Inserts {@code 0.} and leading zeros before digits that were already written one byte after the offset. */
-    private static int insertLeadingZeros(int leadingExponent, int count, byte[] out, int offset) {
-        int zeros = 1 - leadingExponent;
-        System.arraycopy(out, offset + 1, out, offset + zeros, count);
-        for (int i = 0; i < zeros; i++) {
-            out[offset + i] = '0';
-        }
-        out[offset + 1] = '.';
-        return offset + zeros + count;
+        return out[last] == '.' ? last : last + 1;
     }
 
     private static int writeExponent(int exponent, byte[] out, int offset) {
-        int magnitude = Math.abs(exponent);
-        out[offset] = 'e';
-        out[offset + 1] = (byte) (exponent < 0 ? '-' : '+');
-        int end = offset + 2;
-        if (magnitude < 10) {
+        int end = offset;
+        out[end++] = 'e';
+        out[end++] = (byte) (exponent < 0 ? '-' : '+');
+        if (Math.abs(exponent) < 10) {
             out[end++] = '0';
         }
-        return writeDigits(magnitude, out, end);
+        return NumberOutput.outputInt(Math.abs(exponent), out, end);
     }
 
-    /** Writes a non-negative integer, and returns the offset after it. */
-    private static int writeDigits(long number, byte[] out, int offset) {
-        int end = offset + digitCount(number);
-        int position = end;
-        long rest = number;
-        // Do most of the work in ints, whose division is much cheaper.
-        while (rest > Integer.MAX_VALUE) {
-            long higher = rest / 100_000_000;
-            int lower = (int) (rest - higher * 100_000_000);
-            for (int i = 0; i < 8; i++) {
-                out[--position] = (byte) ('0' + lower % 10);
-                lower /= 10;
-            }
-            rest = higher;
-        }
-        int low = (int) rest;
-        do {
-            out[--position] = (byte) ('0' + low % 10);
-            low /= 10;
-        } while (low > 0);
-        return end;
-    }
-
-    private static int digitCount(long number) {
-        // 1233 / 4096 approximates log10(2), so the estimate is exact or one too high.
-        int length = (((Long.SIZE - Long.numberOfLeadingZeros(number | 1)) * 1233) >> 12) + 1;
-        return number < LEAST_OF_LENGTH[length] ? length - 1 : length;
+    private static int writeLiteral(byte[] literal, byte[] out, int offset) {
+        System.arraycopy(literal, 0, out, offset, literal.length);
+        return offset + literal.length;
     }
 
     private static byte[] toAsciiBytes(String text) {
