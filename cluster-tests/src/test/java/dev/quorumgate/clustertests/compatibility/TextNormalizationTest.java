@@ -80,7 +80,6 @@ class TextNormalizationTest {
                 arguments(
                         "UTF-16, as > in PowerShell writes it", encode(StandardCharsets.UTF_16LE, "\uFEFF" + windows)),
                 arguments("UTF-16, big-endian", encode(StandardCharsets.UTF_16BE, "\uFEFF" + CANONICAL)),
-                arguments("UTF-16 without a mark", encode(StandardCharsets.UTF_16LE, CANONICAL)),
                 arguments(
                         "TYPE behind the samples",
                         toUtf8(CANONICAL.replace("# TYPE backup_seconds histogram\n", "")

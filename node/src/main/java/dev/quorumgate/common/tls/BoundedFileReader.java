@@ -1,7 +1,8 @@
 package dev.quorumgate.common.tls;
 
-import dev.quorumgate.common.text.Sha256;
+import com.google.common.hash.Hashing;
 import dev.quorumgate.common.text.UnicodeText;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
@@ -9,7 +10,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HexFormat;
 
 /** Reads configuration and PEM files, with a limit on their size. */
 public final class BoundedFileReader {
@@ -36,6 +36,8 @@ public final class BoundedFileReader {
             return UnicodeText.decode(bytes);
         } catch (CharacterCodingException e) {
             throw new IOException(name + " is not a text file: it contains bytes that are not UTF-8", e);
+        } catch (CharConversionException e) {
+            throw new IOException(name + " cannot be read: " + e.getMessage(), e);
         }
     }
 
@@ -65,7 +67,7 @@ public final class BoundedFileReader {
     /** Returns a string that changes when the file's content changes, or when the file becomes unreadable. */
     public static String fingerprint(Path file) {
         try {
-            return HexFormat.of().formatHex(Sha256.of(readBytes(file)));
+            return Hashing.sha256().hashBytes(readBytes(file)).toString();
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }

@@ -1,5 +1,7 @@
 package dev.quorumgate.metrics.parse;
 
+import com.google.common.base.CharMatcher;
+import com.google.common.net.MediaType;
 import dev.quorumgate.common.text.UnicodeText;
 import dev.quorumgate.metrics.format.BodyTooLargeException;
 import dev.quorumgate.metrics.format.MalformedPushException;
@@ -11,12 +13,15 @@ import dev.quorumgate.metrics.parse.protobuf.ProtobufParser;
 import dev.quorumgate.metrics.parse.text.ErrorHints;
 import dev.quorumgate.metrics.parse.text.TextParser;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
+import java.util.Set;
 import java.util.function.IntConsumer;
 import java.util.function.LongConsumer;
 
@@ -29,6 +34,13 @@ import java.util.function.LongConsumer;
  */
 public final class PushBody {
     private static final String PROTOBUF = "application/vnd.google.protobuf";
+
+    /** The type as the Go and Java clients send it. Parsing it would cost 4 µs, as much as a body of ten families. */
+    private static final String USUAL_PROTOBUF =
+            PROTOBUF + "; proto=io.prometheus.client.MetricFamily; encoding=delimited";
+
+    private static final String OPENMETRICS = "application/openmetrics-text";
+    private static final String UTF8_HINT = "save it as UTF-8, for example with Out-File -Encoding utf8 in PowerShell";
 
     private final byte[] bytes;
     private final int length;
@@ -95,17 +107,19 @@ public final class PushBody {
      */
     public List<PushedFamily> parse(String contentType, NameRules rules, LongConsumer memory)
             throws MalformedPushException {
-        // Fast path: the parameters of text types do not affect parsing.
-        Optional<MediaType> type = contentType.startsWith("text/") ? Optional.empty() : MediaType.parse(contentType);
+        String type = contentType.toLowerCase(Locale.ROOT).strip();
+        boolean namesProtobuf = type.startsWith(PROTOBUF);
+        boolean isProtobuf = contentType.equals(USUAL_PROTOBUF) || (namesProtobuf && isDelimitedProtobuf(contentType));
         try {
-            return parse(type, rules, ParserMemory.forBody(length, memory));
+            ParserMemory parserMemory = ParserMemory.forBody(length, memory);
+            return isProtobuf
+                    ? ProtobufParser.parse(bytes, length, parserMemory)
+                    : toUtf8().parseText(type.startsWith(OPENMETRICS), rules, parserMemory);
         } catch (MalformedPushException e) {
             if (hasUnknownEncoding) {
                 throw e.withDetail(ErrorHints.UNKNOWN_ENCODING);
             }
-            throw type.filter(PushBody::lacksProtobufParameters).isPresent()
-                    ? e.withDetail(ErrorHints.PROTOBUF_CONTENT_TYPE)
-                    : e;
+            throw namesProtobuf && !isProtobuf ? e.withDetail(ErrorHints.PROTOBUF_CONTENT_TYPE) : e;
         }
     }
 
@@ -114,48 +128,66 @@ public final class PushBody {
         return parse(contentType, rules, bytes -> {});
     }
 
-    private List<PushedFamily> parse(Optional<MediaType> type, NameRules rules, ParserMemory memory)
+    private List<PushedFamily> parseText(boolean claimsOpenMetrics, NameRules rules, ParserMemory memory)
             throws MalformedPushException {
-        if (type.filter(PushBody::isProtobuf).isPresent()) {
-            return ProtobufParser.parse(bytes, length, memory);
-        }
-        UnicodeText text = toUtf8();
-        if (!OpenMetricsParser.endsWithEofMarker(text.bytes(), text.length())) {
-            return TextParser.parse(text.bytes(), text.length(), rules, memory);
+        convertMacLineEndings();
+        if (!OpenMetricsParser.endsWithEofMarker(bytes, length)) {
+            return TextParser.parse(bytes, length, rules, memory);
         }
         try {
-            return OpenMetricsParser.parse(text.bytes(), text.length(), rules, memory);
+            return OpenMetricsParser.parse(bytes, length, rules, memory);
         } catch (MalformedPushException openMetricsError) {
             try {
-                return TextParser.parse(text.bytes(), text.length(), rules, memory);
+                return TextParser.parse(bytes, length, rules, memory);
             } catch (MalformedPushException textError) {
-                throw type.filter(PushBody::isOpenMetrics).isPresent() ? openMetricsError : textError;
+                throw claimsOpenMetrics ? openMetricsError : textError;
             }
         }
     }
 
-    /** Returns the body as UTF-8. A UTF-16 body is converted to a copy, which may be up to 50% larger. */
-    private UnicodeText toUtf8() throws MalformedPushException {
+    /**
+     * Converts a UTF-16 body to a copy in UTF-8, which may be up to 50% larger. Any other body is not decoded here,
+     * because the parsers read UTF-8 in place, and report invalid bytes with their line.
+     */
+    private PushBody toUtf8() throws MalformedPushException {
+        // The bytes FE and FF form the byte order mark of UTF-16, and never occur in UTF-8.
+        if (length < 2 || ((bytes[0] & bytes[1] & 0xFE) != 0xFE && bytes[0] != 0 && bytes[1] != 0)) {
+            return this;
+        }
         try {
-            return UnicodeText.of(bytes, length).convertMacLineEndings();
+            return of(UnicodeText.decode(Arrays.copyOf(bytes, length)).getBytes(StandardCharsets.UTF_8));
         } catch (CharacterCodingException e) {
-            throw new MalformedPushException(
-                    "the body starts as UTF-16 and continues in another encoding",
-                    "save it as UTF-8, for example with Out-File -Encoding utf8 in PowerShell");
+            throw new MalformedPushException("the body starts as UTF-16 and continues in another encoding", UTF8_HINT);
+        } catch (IOException e) {
+            throw new MalformedPushException("the body looks like UTF-16 without a byte order mark", UTF8_HINT);
         }
     }
 
-    private static boolean lacksProtobufParameters(MediaType type) {
-        return type.name().equals(PROTOBUF) && !isProtobuf(type);
+    /** Replaces carriage returns in place if the body has no line feed, as in files from old Mac programs. */
+    private void convertMacLineEndings() {
+        for (int i = 0; i < length; i++) {
+            if (bytes[i] == '\n') {
+                return;
+            }
+        }
+        for (int i = 0; i < length; i++) {
+            bytes[i] = bytes[i] == '\r' ? (byte) '\n' : bytes[i];
+        }
     }
 
-    private static boolean isProtobuf(MediaType type) {
-        return type.name().equals(PROTOBUF)
-                && "delimited".equals(type.parameters().get("encoding"))
-                && "io.prometheus.client.MetricFamily".equals(type.parameters().get("proto"));
+    /** As in the Pushgateway, a trailing semicolon is allowed, and any other syntax error makes the body text. */
+    private static boolean isDelimitedProtobuf(String contentType) {
+        try {
+            MediaType type = MediaType.parse(CharMatcher.anyOf("; \t").trimFrom(contentType));
+            return PROTOBUF.equals(type.type() + "/" + type.subtype())
+                    && hasParameter(type, "encoding", "delimited")
+                    && hasParameter(type, "proto", "io.prometheus.client.MetricFamily");
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
     }
 
-    private static boolean isOpenMetrics(MediaType type) {
-        return type.name().equals("application/openmetrics-text");
+    private static boolean hasParameter(MediaType type, String name, String value) {
+        return Set.copyOf(type.parameters().get(name)).equals(Set.of(value));
     }
 }

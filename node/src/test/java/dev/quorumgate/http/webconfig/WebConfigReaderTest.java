@@ -185,6 +185,15 @@ class WebConfigReaderTest {
                 .containsOnlyKeys("a");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+    void rejectsUtf16WithoutByteOrderMark(String charset, @TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("web.yml"), "basic_auth_users: {}", Charset.forName(charset));
+
+        assertThatThrownBy(() -> WebConfigFile.open(Optional.of(file)))
+                .hasMessageContaining("web.yml' cannot be read: it looks like UTF-16 without a byte order mark");
+    }
+
     @Test
     void prefersCertFileToInlineCertAndWarnsAboutOldTlsVersions() {
         WebConfig config = read(TLS + "  cert: inline\n  min_version: TLS10\n");

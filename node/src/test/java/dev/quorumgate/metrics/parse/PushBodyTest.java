@@ -13,6 +13,7 @@ import dev.quorumgate.metrics.parse.text.ErrorHints;
 import dev.quorumgate.proto.client.MetricType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.xerial.snappy.SnappyFramedOutputStream;
 
 /**
@@ -80,9 +82,7 @@ class PushBodyTest {
                 arguments("a byte order mark", ("\uFEFF" + text).getBytes(StandardCharsets.UTF_8)),
                 arguments("line ends of old Macs", text.replace('\n', '\r').getBytes(StandardCharsets.UTF_8)),
                 arguments("UTF-16 of Windows", ("\uFEFF" + text).getBytes(StandardCharsets.UTF_16LE)),
-                arguments("UTF-16, big-endian", ("\uFEFF" + text).getBytes(StandardCharsets.UTF_16BE)),
-                arguments("UTF-16 without a mark", text.getBytes(StandardCharsets.UTF_16LE)),
-                arguments("UTF-16, big-endian, without a mark", text.getBytes(StandardCharsets.UTF_16BE)));
+                arguments("UTF-16, big-endian", ("\uFEFF" + text).getBytes(StandardCharsets.UTF_16BE)));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -90,6 +90,24 @@ class PushBodyTest {
     void parsesTextWithBomUtf16OrCarriageReturns(String name, byte[] body) throws Exception {
         assertThat(FamilyFormatter.toLines(decode(body, "").parse("text/plain", NameRules.LEGACY)))
                 .containsExactly("gauge m{a=\"é\"} 1");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-16LE", "UTF-16BE"})
+    void rejectsUtf16WithoutByteOrderMark(String charset) {
+        byte[] body = "# TYPE m gauge\nm 1\n".getBytes(Charset.forName(charset));
+
+        assertThatThrownBy(() -> decode(body, "").parse("", NameRules.LEGACY))
+                .hasMessageStartingWith("the body looks like UTF-16 without a byte order mark");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void parsesOpenMetricsWithByteOrderMark(String charset) throws Exception {
+        byte[] body = "\uFEFF# TYPE m counter\r\nm_total 1\r\n# EOF\r\n".getBytes(Charset.forName(charset));
+
+        assertThat(FamilyFormatter.toLines(decode(body, "").parse("", NameRules.LEGACY)))
+                .containsExactly("counter m_total{} 1");
     }
 
     @Test

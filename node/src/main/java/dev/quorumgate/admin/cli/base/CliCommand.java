@@ -7,6 +7,7 @@ import dev.quorumgate.common.text.UnicodeText;
 import dev.quorumgate.common.tls.CaCertificates;
 import dev.quorumgate.common.tls.InvalidPemException;
 import dev.quorumgate.common.tls.Pem;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -108,6 +109,8 @@ public abstract class CliCommand implements Callable<Integer> {
             return UnicodeText.decode(CommandClock.whileStopped(() -> Files.readAllBytes(file)));
         } catch (NoSuchFileException e) {
             throw usageError(flag + ": there is no file '" + file + "'");
+        } catch (CharConversionException e) {
+            throw usageError(flag + ": file '" + file + "' cannot be read: " + e.getMessage());
         }
     }
 

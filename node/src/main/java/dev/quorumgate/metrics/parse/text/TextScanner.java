@@ -1,6 +1,5 @@
 package dev.quorumgate.metrics.parse.text;
 
-import dev.quorumgate.common.text.UnicodeText;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.format.ParserMemory;
@@ -13,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * or at the end of the body, and excludes trailing spaces, tabs and carriage returns. Not thread-safe.
  */
 public final class TextScanner {
+    private static final byte[] BOM = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
+
     private final ParserMemory memory;
     private final byte[] body;
     private final int end;
@@ -61,7 +62,11 @@ public final class TextScanner {
         while (contentEnd > position && isTrailingWhitespace(body[contentEnd - 1])) {
             contentEnd--;
         }
-        position += UnicodeText.bomLength(body, position, contentEnd); // BOM of an appended Windows file
+        // Any line may have a byte order mark, because Windows files may have been concatenated.
+        if (contentEnd - position >= BOM.length
+                && Arrays.equals(body, position, position + BOM.length, BOM, 0, BOM.length)) {
+            position += BOM.length;
+        }
         while (position < contentEnd && isSpaceOrTab(body[position])) {
             position++;
         }
