@@ -33,6 +33,7 @@ public final class TestCertificates {
             openssl rsa -in rsa.key -traditional -out pkcs1.key
             openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out ec.key
             openssl ecparam -name secp384r1 -genkey -out sec1.key
+            openssl ec -in sec1.key -param_enc explicit -out explicit.key
             openssl genpkey -algorithm ED25519 -out ed.key
             for name in good expired strange; do cp ec.key $name.key; done
             for name in rsa pkcs1 ec sec1 ed; do signed $name ca 3650 DNS:localhost,IP:127.0.0.1; done

@@ -1,6 +1,8 @@
 package dev.quorumgate.common.tls;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.StringReader;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -12,6 +14,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
 
 /** Parses certificates and private keys in PEM format (RFC 7468). Text outside the BEGIN and END markers is ignored. */
 public final class Pem {
@@ -106,13 +112,33 @@ public final class Pem {
     private static byte[] toPkcs8(String type, byte[] der) throws InvalidPemException {
         return switch (type) {
             case "PRIVATE KEY" -> der;
-            case "RSA PRIVATE KEY" -> Der.rsaToPkcs8(der);
-            case "EC PRIVATE KEY" -> Der.ecToPkcs8(der);
+            case "RSA PRIVATE KEY", "EC PRIVATE KEY" -> TraditionalKeys.toPkcs8(type, der);
             default ->
                 throw new InvalidPemException(
                         "a key of its type cannot be used for TLS; expected PRIVATE KEY, RSA PRIVATE KEY or "
                                 + "EC PRIVATE KEY");
         };
+    }
+
+    /** A class of its own, so that only PKCS#1 and SEC 1 keys load Bouncy Castle, whose first use takes 180 ms. */
+    private static final class TraditionalKeys {
+        static byte[] toPkcs8(String type, byte[] der) throws InvalidPemException {
+            // The original block may lack line breaks, which the parser needs.
+            String block = String.join(
+                    "\n", BEGIN + type + DASHES, Base64.getEncoder().encodeToString(der), END + type + DASHES);
+            try (PEMParser parser = new PEMParser(new StringReader(block))) {
+                PrivateKeyInfo key = ((PEMKeyPair) parser.readObject()).getPrivateKeyInfo();
+                if (type.startsWith("EC")
+                        && !(key.getPrivateKeyAlgorithm().getParameters() instanceof ASN1ObjectIdentifier)) {
+                    throw new InvalidPemException(
+                            "its EC PRIVATE KEY does not name its curve; "
+                                    + "'openssl ec -param_enc named_curve -in old.key -out new.key' writes it in a form that does");
+                }
+                return key.getEncoded();
+            } catch (IOException e) {
+                throw new InvalidPemException("its " + type + " is damaged", e);
+            }
+        }
     }
 
     private static PrivateKey decodeKey(byte[] pkcs8) throws InvalidPemException {
