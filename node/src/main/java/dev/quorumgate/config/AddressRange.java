@@ -1,10 +1,9 @@
 package dev.quorumgate.config;
 
+import com.google.common.net.InetAddresses;
 import java.math.BigInteger;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * An IP network (CIDR range), or a single IP address.
@@ -12,10 +11,6 @@ import java.util.regex.Pattern;
  * @param prefixBits the number of leading bits that all addresses in the range share
  */
 public record AddressRange(InetAddress address, int prefixBits) {
-    private static final String OCTET = "(25[0-5]|2[0-4]\\d|1\\d\\d|[1-9]?\\d)";
-    private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
-    private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F]{0,4}:[0-9a-fA-F:.]{1,44}");
-
     /** Parses {@code ADDRESS} or {@code ADDRESS/BITS}. */
     static Optional<AddressRange> parse(String text) {
         String[] parts = text.split("/", 2);
@@ -33,16 +28,10 @@ public record AddressRange(InetAddress address, int prefixBits) {
      * string may come from a client.
      */
     public static Optional<InetAddress> parseIpLiteral(String text) {
-        try {
-            if (IPV4.matcher(text).matches()) {
-                return Optional.of(InetAddress.getByName(text));
-            }
-            return IPV6.matcher(text).matches()
-                    ? Optional.of(InetAddress.getByName("[" + text + "]"))
-                    : Optional.empty();
-        } catch (UnknownHostException e) {
-            return Optional.empty();
-        }
+        // A zone, as in fe80::1%eth0, is meaningful only on the machine that wrote it.
+        return text.contains("%") || !InetAddresses.isInetAddress(text)
+                ? Optional.empty()
+                : Optional.of(InetAddresses.forString(text));
     }
 
     public boolean contains(InetAddress other) {

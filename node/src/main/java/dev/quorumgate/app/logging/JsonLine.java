@@ -10,7 +10,7 @@ final class JsonLine implements LineFormat {
     @Override
     public void appendField(StringBuilder line, String key, String value) {
         addKey(line, key);
-        JsonQuoting.appendQuoted(line, value);
+        LineFormat.appendQuoted(line, value);
     }
 
     @Override
@@ -23,7 +23,7 @@ final class JsonLine implements LineFormat {
         if (line.length() > 1) {
             line.append(',');
         }
-        JsonQuoting.appendQuoted(line, key);
+        LineFormat.appendQuoted(line, key);
         line.append(':');
     }
 

@@ -14,7 +14,7 @@ final class LogfmtLine implements LineFormat {
         if (canOmitQuotes(value)) {
             line.append(value);
         } else {
-            JsonQuoting.appendQuoted(line, value);
+            LineFormat.appendQuoted(line, value);
         }
     }
 

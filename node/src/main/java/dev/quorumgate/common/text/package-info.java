@@ -1,6 +1,4 @@
-/**
- * Text utilities: decoding, comparing, hashing and escaping strings, and parsing and formatting durations and sizes.
- */
+/** Text utilities: decoding, comparing and escaping strings, and parsing and formatting durations and sizes. */
 @NullMarked
 package dev.quorumgate.common.text;
 

@@ -1,7 +1,6 @@
 package dev.quorumgate.common.tls;
 
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import com.google.common.net.InetAddresses;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -9,15 +8,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /** Reads and matches a certificate's subject alternative names (RFC 5280, section 4.2.1.6). */
 public final class AlternativeNames {
     /** The {@code GeneralName} tags for email addresses, DNS names, URIs and IP addresses. */
     private static final Set<Integer> NAME_TYPES = Set.of(1, 2, 6, 7);
-
-    /** Matches possible IPv6 literals. The required colon keeps {@link InetAddress} from doing a DNS lookup. */
-    private static final Pattern IPV6 = Pattern.compile("[0-9a-fA-F]*:[0-9a-fA-F:.]*");
 
     private AlternativeNames() {}
 
@@ -59,13 +54,7 @@ public final class AlternativeNames {
 
     /** Normalizes IPv6 addresses, which have many spellings. Other names stay unchanged. */
     public static String normalize(String name) {
-        if (!IPV6.matcher(name).matches()) {
-            return name;
-        }
-        try {
-            return InetAddress.getByName(name).getHostAddress();
-        } catch (UnknownHostException e) {
-            return name; // the name only looks like an address
-        }
+        boolean isIpv6 = name.contains(":") && !name.contains("%") && InetAddresses.isInetAddress(name);
+        return isIpv6 ? InetAddresses.forString(name).getHostAddress() : name;
     }
 }

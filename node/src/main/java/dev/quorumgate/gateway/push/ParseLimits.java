@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.push;
 
-import dev.quorumgate.common.text.Utf8Length;
+import com.google.common.base.Utf8;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
@@ -117,7 +117,7 @@ final class ParseLimits {
         void addMetrics(GroupingKey key, int families, long metrics) {
             long keyBytes = 0;
             for (Label label : key.labels()) {
-                keyBytes += Utf8Length.of(label.name()) + Utf8Length.of(label.value());
+                keyBytes += (long) Utf8.encodedLength(label.name()) + Utf8.encodedLength(label.value());
             }
             size = new PushResult.Size(size.families() + families, size.series() + metrics);
             if (keyBytes * metrics > labelBytesMax - labelBytes) {

@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.request;
 
-import dev.quorumgate.common.text.Sha256;
+import com.google.common.hash.Hashing;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.Permissions;
@@ -65,7 +65,8 @@ public record Client(
         if (key.isEmpty()) {
             return Optional.empty();
         }
-        ByteBuffer hash = ByteBuffer.wrap(Sha256.of(key.getBytes(StandardCharsets.UTF_8)));
+        ByteBuffer hash = ByteBuffer.wrap(
+                Hashing.sha256().hashString(key, StandardCharsets.UTF_8).asBytes());
         return Optional.of(new UUID(hash.getLong(), hash.getLong()));
     }
 

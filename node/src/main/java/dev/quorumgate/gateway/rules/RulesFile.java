@@ -1,6 +1,6 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.common.text.Sha256;
+import com.google.common.hash.Hashing;
 import dev.quorumgate.common.tls.BoundedFileReader;
 import dev.quorumgate.state.rules.Rules;
 import java.io.IOException;
@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -81,7 +80,7 @@ public final class RulesFile {
     }
 
     public static String hash(String text) {
-        return HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)));
+        return Hashing.sha256().hashString(text, StandardCharsets.UTF_8).toString();
     }
 
     private Reading read() {

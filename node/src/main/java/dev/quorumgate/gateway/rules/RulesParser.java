@@ -1,6 +1,5 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.common.text.Utf8Length;
 import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.yaml.SourcePosition;
 import dev.quorumgate.common.yaml.YamlFile;
@@ -15,6 +14,7 @@ import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.ScheduleSpec;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -99,7 +99,7 @@ public final class RulesParser {
     }
 
     public static Rules parse(String text) throws InvalidRulesException {
-        if (Utf8Length.of(text) > BYTES_MAX) {
+        if (text.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
             throw new InvalidRulesException("1:1: the rules have more than " + BYTES_MAX + " bytes");
         }
         ValidationErrors<SourcePosition> errors = new ValidationErrors<>();

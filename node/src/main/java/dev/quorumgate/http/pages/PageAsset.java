@@ -1,13 +1,12 @@
 package dev.quorumgate.http.pages;
 
-import dev.quorumgate.common.text.Sha256;
+import com.google.common.hash.Hashing;
 import dev.quorumgate.http.server.PlainResponse;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -68,6 +67,6 @@ public final class PageAsset implements Handler {
     }
 
     private static String hashContent(byte[] content) {
-        return HexFormat.of().formatHex(Sha256.of(content), 0, 8);
+        return Hashing.sha256().hashBytes(content).toString().substring(0, 16);
     }
 }

@@ -1,6 +1,6 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.common.text.Utf8Length;
+import com.google.common.base.Utf8;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.RequestPath;
@@ -217,7 +217,7 @@ public final class GroupingKeyPath {
 
     /** Decodes a string with one character per byte as UTF-8. Returns empty if the bytes are malformed. */
     private static Optional<String> tryDecodeUtf8(String bytes) {
-        if (Utf8Length.of(bytes) == bytes.length()) {
+        if (Utf8.encodedLength(bytes) == bytes.length()) {
             return Optional.of(bytes); // ASCII
         }
         try {

@@ -1,7 +1,9 @@
 package dev.quorumgate.http.scrape;
 
 import dev.quorumgate.gateway.scrape.Compression;
+import java.util.List;
 import java.util.Locale;
+import org.eclipse.jetty.http.QuotedQualityCSV;
 
 /**
  * Negotiates the compression of a scrape from the {@code Accept-Encoding} header. Selects gzip or zstd, whichever has
@@ -11,15 +13,10 @@ import java.util.Locale;
  * <p>The Pushgateway offers only gzip.
  */
 public final class AcceptEncoding {
-    private double gzipQuality;
-    private double zstdQuality;
-    private double identityQuality;
+    /** The supported encodings, in the order that breaks ties. */
+    private static final List<String> ENCODINGS = List.of("identity", "gzip", "zstd");
 
-    private AcceptEncoding(String header) {
-        for (String clause : header.split(",", -1)) {
-            parseClause(clause);
-        }
-    }
+    private AcceptEncoding() {}
 
     /**
      * Returns the compression that the client prefers.
@@ -27,38 +24,17 @@ public final class AcceptEncoding {
      * @param header the {@code Accept-Encoding} value, or an empty string if the header is absent
      */
     public static Compression negotiate(String header) {
-        return new AcceptEncoding(header).selectCompression();
-    }
-
-    private void parseClause(String clause) {
-        String[] parts = clause.split(";", -1);
-        double quality = 1;
-        for (String parameter : parts) {
-            String stripped = parameter.strip();
-            if (stripped.startsWith("q=")) {
-                quality = parseQuality(stripped.substring(2));
-            }
-        }
-        switch (parts[0].strip().toLowerCase(Locale.ROOT)) {
-            case "gzip" -> gzipQuality = quality;
-            case "zstd" -> zstdQuality = quality;
-            case "identity" -> identityQuality = quality;
-            default -> {}
-        }
-    }
-
-    private Compression selectCompression() {
-        if (zstdQuality > gzipQuality && zstdQuality > identityQuality && Compression.ZSTD.isAvailable()) {
-            return Compression.ZSTD;
-        }
-        return gzipQuality > 0 && gzipQuality > identityQuality ? Compression.GZIP : Compression.IDENTITY;
-    }
-
-    private static double parseQuality(String text) {
+        QuotedQualityCSV accepted = new QuotedQualityCSV(ENCODINGS);
         try {
-            return Double.parseDouble(text);
-        } catch (NumberFormatException e) {
-            return 0;
+            accepted.addValue(header.toLowerCase(Locale.ROOT));
+        } catch (IllegalArgumentException e) {
+            return Compression.IDENTITY; // a malformed header must not fail a scrape
         }
+        return accepted.getValues().stream()
+                .filter(ENCODINGS::contains)
+                .map(name -> Compression.valueOf(name.toUpperCase(Locale.ROOT)))
+                .filter(Compression::isAvailable)
+                .findFirst()
+                .orElse(Compression.IDENTITY);
     }
 }

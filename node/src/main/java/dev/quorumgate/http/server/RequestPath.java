@@ -1,6 +1,6 @@
 package dev.quorumgate.http.server;
 
-import dev.quorumgate.common.text.Utf8Length;
+import com.google.common.base.CharMatcher;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +31,10 @@ public record RequestPath(String decoded) {
             throw new RequestException(
                     RefusalReason.MALFORMED, "invalid UTF-8 in the path; if U+FFFD itself is meant, percent-encode it");
         }
-        if (raw.indexOf('%') < 0 && !raw.contains("/.") && raw.startsWith("/") && Utf8Length.of(raw) == raw.length()) {
+        if (raw.indexOf('%') < 0
+                && !raw.contains("/.")
+                && raw.startsWith("/")
+                && CharMatcher.ascii().matchesAllOf(raw)) {
             return new RequestPath(raw); // nothing to decode or reject
         }
         for (String component : raw.split("/", -1)) {

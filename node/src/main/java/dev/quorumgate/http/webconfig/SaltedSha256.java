@@ -1,6 +1,8 @@
 package dev.quorumgate.http.webconfig;
 
-import dev.quorumgate.common.text.Sha256;
+import com.google.common.hash.HashCode;
+import com.google.common.hash.Hashing;
+import com.google.common.primitives.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.HexFormat;
@@ -25,8 +27,8 @@ public final class SaltedSha256 {
         if (!matcher.matches()) {
             return false;
         }
-        MessageDigest digest = Sha256.newDigest();
-        digest.update(matcher.group(1).getBytes(StandardCharsets.US_ASCII));
-        return MessageDigest.isEqual(digest.digest(password), HexFormat.of().parseHex(matcher.group(2)));
+        HashCode digest = Hashing.sha256()
+                .hashBytes(Bytes.concat(matcher.group(1).getBytes(StandardCharsets.US_ASCII), password));
+        return MessageDigest.isEqual(digest.asBytes(), HexFormat.of().parseHex(matcher.group(2)));
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorumgate.metrics.write;
 
+import com.google.common.base.Utf8;
 import com.google.protobuf.CodedOutputStream;
-import dev.quorumgate.common.text.Utf8Length;
 import dev.quorumgate.metrics.format.ByteBuilder;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -73,6 +73,6 @@ public final class ProtobufEncoder {
     }
 
     private static void appendString(ByteBuilder out, int tag, String text) {
-        out.append((byte) tag).appendVarint(Utf8Length.of(text)).append(text);
+        out.append((byte) tag).appendVarint(Utf8.encodedLength(text)).append(text);
     }
 }

@@ -1,7 +1,7 @@
 package dev.quorumgate.state.command;
 
+import com.google.common.base.Utf8;
 import dev.quorumgate.common.text.Utf16;
-import dev.quorumgate.common.text.Utf8Length;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.PushedFamily;
@@ -66,13 +66,13 @@ final class PushSizeCheck {
     }
 
     private void checkLabelLength(Label label, String location) throws LimitExceededException {
-        long nameBytes = Utf8Length.of(label.name());
+        long nameBytes = Utf8.encodedLength(label.name());
         if (nameBytes > limits.labelNameBytes()) {
             throw new LimitExceededException(
                     "a label name of " + location + " has " + nameBytes + " bytes: " + quoteTruncated(label.name())
                             + "; the limit is " + limits.labelNameBytes() + " (--limit.label-name-length)");
         }
-        long valueBytes = Utf8Length.of(label.value());
+        long valueBytes = Utf8.encodedLength(label.value());
         if (valueBytes > limits.labelValueBytes()) {
             throw new LimitExceededException(
                     "the value of label " + quoteTruncated(label.name()) + " of " + location + " has "

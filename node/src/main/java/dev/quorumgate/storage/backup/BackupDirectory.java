@@ -1,6 +1,6 @@
 package dev.quorumgate.storage.backup;
 
-import dev.quorumgate.common.text.Sha256;
+import com.google.common.hash.Hashing;
 import dev.quorumgate.storage.directory.DurableFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -18,7 +18,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -55,7 +54,10 @@ public final class BackupDirectory {
     public BackupDirectory(Path directory, String node, String dataDirectoryId) {
         this.directory = directory;
         this.owner = node + "-"
-                + HexFormat.of().formatHex(Sha256.of(dataDirectoryId.getBytes(StandardCharsets.UTF_8)), 0, 4);
+                + Hashing.sha256()
+                        .hashString(dataDirectoryId, StandardCharsets.UTF_8)
+                        .toString()
+                        .substring(0, 8);
         this.fileNamePattern =
                 Pattern.compile("(\\d{8}T\\d{6}Z)-" + Pattern.quote(owner) + "-(\\d{1,18})(-empty)?\\.qgb");
     }

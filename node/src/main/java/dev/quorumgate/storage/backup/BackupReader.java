@@ -116,7 +116,6 @@ public final class BackupReader implements Closeable {
     }
 
     private void readFrame() throws IOException {
-        byte[] digest = frames.digest();
         Frame frame = frames.readFrame();
         switch (frame.getPartCase()) {
             case RECORDS -> {
@@ -124,7 +123,7 @@ public final class BackupReader implements Closeable {
                 nextIndex = 1;
             }
             case END -> {
-                verifyEndFrame(frame.getEnd(), digest);
+                verifyEndFrame(frame.getEnd(), frames.digest());
                 frameRecords = List.of();
                 nextIndex = 1;
             }

@@ -1,29 +1,29 @@
 package dev.quorumgate.storage.backup;
 
+import com.google.common.hash.Hashing;
+import com.google.common.hash.HashingOutputStream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import dev.quorumgate.common.text.Sha256;
 import dev.quorumgate.proto.backup.End;
 import dev.quorumgate.proto.backup.Frame;
 import dev.quorumgate.proto.backup.Records;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
 
 /** Writes a backup file sequentially, with at most one frame in memory. Not thread-safe. */
 public final class BackupWriter {
-    private final MessageDigest digest = Sha256.newDigest();
-    private final DataOutputStream out;
+    private final OutputStream out;
+    private final HashingOutputStream hashedOut;
     private Records.Builder pendingRecords = Records.newBuilder();
     private int pendingBytes;
     private long recordCount;
 
     /** Creates the writer, and immediately writes the file header. */
     public BackupWriter(OutputStream out, BackupManifest manifest) throws IOException {
-        this.out = new DataOutputStream(new DigestOutputStream(out, digest));
-        this.out.write(BackupFormat.magicBytes());
+        this.out = out;
+        this.hashedOut = new HashingOutputStream(Hashing.sha256(), out);
+        hashedOut.write(BackupFormat.magicBytes());
         writeFrame(Frame.newBuilder().setHeader(manifest.toHeader()).build());
     }
 
@@ -44,7 +44,7 @@ public final class BackupWriter {
         if (pendingBytes > 0) {
             writePendingRecords();
         }
-        ByteString sha256 = UnsafeByteOperations.unsafeWrap(digest.digest());
+        ByteString sha256 = UnsafeByteOperations.unsafeWrap(hashedOut.hash().asBytes());
         writeFrame(Frame.newBuilder()
                 .setEnd(End.newBuilder().setRecords(recordCount).setSha256(sha256))
                 .build());
@@ -59,8 +59,10 @@ public final class BackupWriter {
 
     private void writeFrame(Frame frame) throws IOException {
         byte[] message = frame.toByteArray();
-        out.writeInt(message.length);
-        out.writeInt(BackupFormat.computeChecksum(message));
-        out.write(message);
+        // The final frame contains the hash of everything before it.
+        DataOutputStream data = new DataOutputStream(frame.hasEnd() ? out : hashedOut);
+        data.writeInt(message.length);
+        data.writeInt(BackupFormat.computeChecksum(message));
+        data.write(message);
     }
 }

@@ -1,13 +1,13 @@
 package dev.quorumgate.storage.backup;
 
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.quorumgate.common.text.Sha256;
 import dev.quorumgate.proto.backup.Frame;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
 import java.util.Arrays;
 
 /**
@@ -17,7 +17,7 @@ import java.util.Arrays;
  */
 final class FrameReader implements Closeable {
     private final InputStream in;
-    private final MessageDigest digest = Sha256.newDigest();
+    private final Hasher hasher = Hashing.sha256().newHasher();
     private long position;
     private long frameStart;
 
@@ -36,16 +36,13 @@ final class FrameReader implements Closeable {
         if (!Arrays.equals(actual, magic)) {
             throw new CorruptBackupException("this is not a Quorumgate backup: the file signature does not match");
         }
-        recordBytesRead(actual);
+        hasher.putBytes(actual);
+        position += actual.length;
     }
 
-    /** Returns the SHA-256 of all bytes read so far. */
+    /** Returns the SHA-256 of all bytes before the final frame. Call it only once, after that frame. */
     byte[] digest() {
-        try {
-            return ((MessageDigest) digest.clone()).digest();
-        } catch (CloneNotSupportedException e) {
-            throw new IllegalStateException("SHA-256 of this Java cannot be copied", e);
-        }
+        return hasher.hash().asBytes();
     }
 
     Frame readFrame() throws IOException {
@@ -61,7 +58,11 @@ final class FrameReader implements Closeable {
             throw corruptFrameError("has a wrong checksum");
         }
         try {
-            return Frame.parseFrom(message);
+            Frame frame = Frame.parseFrom(message);
+            if (!frame.hasEnd()) {
+                hasher.putBytes(header.array()).putBytes(message);
+            }
+            return frame;
         } catch (InvalidProtocolBufferException e) {
             throw corruptFrameError("cannot be read: " + e.getMessage());
         }
@@ -96,17 +97,12 @@ final class FrameReader implements Closeable {
         } catch (OutOfMemoryError e) {
             throw corruptFrameError("has a length of " + length + " bytes, for which there is not enough memory");
         }
-        recordBytesRead(bytes);
+        position += bytes.length;
         if (bytes.length < length) {
             throw new CorruptBackupException("the backup is damaged: it ends at byte " + position
                     + (position == frameStart ? ", without its last frame" : ", within the frame at byte " + frameStart)
                     + "; it was truncated while it was written or copied");
         }
         return bytes;
-    }
-
-    private void recordBytesRead(byte[] bytes) {
-        digest.update(bytes);
-        position += bytes.length;
     }
 }

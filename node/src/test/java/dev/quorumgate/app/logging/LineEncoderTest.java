@@ -72,5 +72,7 @@ class LineEncoderTest {
     @Test
     void escapesAllControlCharacters() {
         assertThat(encode(new LogfmtLine(), warningEvent("a\u009b2J"))).contains("msg=\"a\\u009b2J\"");
+        assertThat(encode(new JsonLine(), warningEvent("\u001b\u007f\t\"é\\")))
+                .contains("\"\\u001B\\u007f\\t\\\"é\\\\\"");
     }
 }

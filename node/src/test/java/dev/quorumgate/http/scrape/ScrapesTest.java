@@ -139,6 +139,9 @@ class ScrapesTest extends SharedServer {
             gzip;q=0                     |
             gzip;q=0.000, *              |
             gzip;q=x                     |
+            gzip;q="1                    |
+            GZIP                         | gzip
+            gzip, identity               |
             zstd                         | zstd
             zstd, gzip                   | gzip
             gzip;q=0.5, zstd;q=0.6       | zstd

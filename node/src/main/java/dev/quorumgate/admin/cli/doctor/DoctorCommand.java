@@ -170,7 +170,7 @@ public final class DoctorCommand extends OnlineCommand {
     private ScrapeConfigCheck.ScrapedCluster buildScrapedCluster(Optional<StatusReply> status) {
         Set<String> hosts = status.map(StatusReply::getMembersList).orElse(List.of()).stream()
                 .map(row -> row.getReport().getMember().getRaftAddress())
-                .map(address -> address.substring(0, Math.max(0, address.lastIndexOf(':'))))
+                .map(HostPorts::hostOf)
                 .collect(Collectors.toSet());
         int size = status.map(StatusReply::getMembersCount).orElse(1);
         return new ScrapeConfigCheck.ScrapedCluster(hosts, size, scrapeJobs);
