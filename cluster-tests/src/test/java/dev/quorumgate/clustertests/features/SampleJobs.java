@@ -20,6 +20,7 @@ import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupWriter;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.ReadOnlyStore;
+import dev.quorumgate.storage.rocks.RecordCursor;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -225,8 +226,8 @@ public final class SampleJobs {
         try (OutputStream out = Files.newOutputStream(file);
                 ReadOnlyStore store = ReadOnlyStore.open(checkpoint, checkpoint)) {
             BackupWriter writer = new BackupWriter(out, manifest);
-            while (store.next()) {
-                writer.addRecord(store.key(), store.value());
+            for (RecordCursor records = store.records(); records.next(); ) {
+                writer.addRecord(records.key(), records.value());
             }
             writer.finish();
         }

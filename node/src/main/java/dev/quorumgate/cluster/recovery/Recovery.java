@@ -7,6 +7,7 @@ import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupWriter;
 import dev.quorumgate.storage.rocks.ReadOnlyStore;
+import dev.quorumgate.storage.rocks.RecordCursor;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.BufferedOutputStream;
 import java.io.FileOutputStream;
@@ -124,8 +125,8 @@ public final class Recovery {
             try (ReadOnlyStore store = ReadOnlyStore.open(checkpoint, directory())) {
                 BufferedOutputStream buffered = new BufferedOutputStream(out);
                 BackupWriter writer = new BackupWriter(buffered, buildManifest(replay, store.readMetadata()));
-                while (store.next()) {
-                    writer.addRecord(store.key(), store.value());
+                for (RecordCursor records = store.records(); records.next(); ) {
+                    writer.addRecord(records.key(), records.value());
                 }
                 writer.finish();
             }

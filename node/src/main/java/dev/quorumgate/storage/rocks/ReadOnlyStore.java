@@ -12,7 +12,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** Reads the records of a RocksDB store that no node is writing to. Not thread-safe. */
-public final class ReadOnlyStore implements RecordCursor, Closeable {
+public final class ReadOnlyStore implements Closeable {
     private final String name;
     private final Options options;
     private final RocksDB database;
@@ -99,19 +99,9 @@ public final class ReadOnlyStore implements RecordCursor, Closeable {
         }
     }
 
-    @Override
-    public boolean next() throws IOException {
-        return records.next();
-    }
-
-    @Override
-    public byte[] key() {
-        return records.key();
-    }
-
-    @Override
-    public byte[] value() {
-        return records.value();
+    /** Returns a single-use cursor over all records, which is valid until the store is closed. */
+    public RecordCursor records() {
+        return records;
     }
 
     @Override

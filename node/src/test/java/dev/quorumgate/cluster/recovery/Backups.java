@@ -8,6 +8,7 @@ import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupWriter;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.ReadOnlyStore;
+import dev.quorumgate.storage.rocks.RecordCursor;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -75,8 +76,8 @@ final class Backups {
         try (OutputStream out = Files.newOutputStream(file);
                 ReadOnlyStore store = ReadOnlyStore.open(tempDirectory.resolve("copy"), checkpoint)) {
             BackupWriter writer = new BackupWriter(out, manifest);
-            while (store.next()) {
-                writer.addRecord(store.key(), store.value());
+            for (RecordCursor records = store.records(); records.next(); ) {
+                writer.addRecord(records.key(), records.value());
             }
             writer.finish();
         }

@@ -350,7 +350,7 @@ class BackupImportTest {
 
         try (ReadOnlyStore store = ReadOnlyStore.open(snapshot, snapshot)) {
             ReadOnlyStore.Metadata metadata = store.readMetadata();
-            StoreLoader.readGroups(version, metadata.clusterId(), store, groups::add);
+            StoreLoader.readGroups(version, metadata.clusterId(), store.records(), groups::add);
             importAll(groups, metadata.position().timeNanos());
         }
 

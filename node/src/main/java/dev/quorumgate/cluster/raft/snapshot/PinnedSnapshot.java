@@ -46,7 +46,7 @@ public final class PinnedSnapshot implements Closeable {
 
     /** Returns a single-use cursor over all records in the snapshot. */
     public RecordCursor records() {
-        return store;
+        return store.records();
     }
 
     @Override
