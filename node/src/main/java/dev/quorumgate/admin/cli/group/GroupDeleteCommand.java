@@ -4,13 +4,10 @@ import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.admin.cli.base.OnlineCommand;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.DeleteGroupsReply;
 import dev.quorumgate.proto.admin.DeleteGroupsRequest;
-import java.time.Duration;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -22,7 +19,7 @@ import picocli.CommandLine.Option;
                     + " without either, the groups are listed, and the exit code is 6. 'group restore' undoes a deletion,"
                     + " unless it happened while pushes were rejected for lack of disk space or memory."
         })
-public final class GroupDeleteCommand extends OnlineCommand {
+public final class GroupDeleteCommand extends DeletionCommand {
     @Option(
             names = "--match",
             paramLabel = "SELECTOR",
@@ -30,24 +27,10 @@ public final class GroupDeleteCommand extends OnlineCommand {
             description = "Label matchers, such as '{job=\"etl\",zone=~\"eu-.*\"}'.")
     private String selector = "";
 
-    @Option(names = "--dry-run", description = "Show what would be deleted.")
-    private boolean isDryRun;
-
-    @Option(names = "--expect", paramLabel = "N", description = "Delete the groups only if exactly N match.")
-    private Optional<Long> expectedCount = Optional.empty();
-
-    @Option(names = "--yes", description = "Delete all matching groups.")
-    private boolean isConfirmed;
-
-    @Override
-    protected Duration maxWait() {
-        return isDryRun ? timeout() : timeout().plus(BULK_TIMEOUT);
-    }
-
     @Override
     protected ExitCode run(Endpoints endpoints) {
         DeleteGroupsRequest.Builder request = DeleteGroupsRequest.newBuilder().setSelector(selector);
-        if (!isDryRun && (isConfirmed || expectedCount.isPresent())) {
+        if (isConfirmed()) {
             expectedCount.ifPresent(request::setExpectedCount);
             return deleteGroups(endpoints, request);
         }
@@ -71,12 +54,8 @@ public final class GroupDeleteCommand extends OnlineCommand {
             printMessage("warning: this would displace an earlier version of " + preview.getDisplaced()
                     + " of these groups from the trash; to keep its totals, restore it first");
         }
-        if (isDryRun) {
-            return ExitCode.DONE;
-        }
-        printMessage("nothing was deleted: " + preview.getGroups() + " groups match; --expect=" + preview.getGroups()
-                + " deletes them, unless the count changes");
-        return ExitCode.REFUSED;
+        return finishPreview("nothing was deleted: " + preview.getGroups() + " groups match; --expect="
+                + preview.getGroups() + " deletes them");
     }
 
     private ExitCode deleteGroups(Endpoints endpoints, DeleteGroupsRequest.Builder request) {

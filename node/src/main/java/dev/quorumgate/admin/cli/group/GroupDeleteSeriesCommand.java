@@ -4,13 +4,10 @@ import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.admin.cli.base.OnlineCommand;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.DeleteSeriesReply;
 import dev.quorumgate.proto.admin.DeleteSeriesRequest;
-import java.time.Duration;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,7 +18,7 @@ import picocli.CommandLine.Option;
         description = "Delete a metric, or the matching series, from one group. If more than one series matches,"
                 + " --yes or --expect is required; without either, the series are listed, and the exit code is 6."
                 + " 'group restore' undoes the deletion.")
-public final class GroupDeleteSeriesCommand extends OnlineCommand {
+public final class GroupDeleteSeriesCommand extends DeletionCommand {
     @Mixin
     private GroupingKeyOptions group = new GroupingKeyOptions();
 
@@ -38,20 +35,6 @@ public final class GroupDeleteSeriesCommand extends OnlineCommand {
             description = "Only series that have exactly the selector's labels, apart from the grouping labels.")
     private boolean isExact;
 
-    @Option(names = "--dry-run", description = "Show what would be deleted.")
-    private boolean isDryRun;
-
-    @Option(names = "--expect", paramLabel = "N", description = "Delete the series only if exactly N match.")
-    private Optional<Long> expectedCount = Optional.empty();
-
-    @Option(names = "--yes", description = "Delete all matching series.")
-    private boolean isConfirmed;
-
-    @Override
-    protected Duration maxWait() {
-        return isDryRun ? timeout() : timeout().plus(BULK_TIMEOUT);
-    }
-
     @Override
     protected ExitCode run(Endpoints endpoints) {
         if (group.labels().isEmpty()) {
@@ -61,7 +44,7 @@ public final class GroupDeleteSeriesCommand extends OnlineCommand {
                 .addAllLabels(group.labels())
                 .setSelector(selector)
                 .setExact(isExact);
-        if (!isDryRun && (isConfirmed || expectedCount.isPresent())) {
+        if (isConfirmed()) {
             expectedCount.ifPresent(request::setExpectedCount);
             return deleteSeries(endpoints, request);
         }
@@ -79,12 +62,7 @@ public final class GroupDeleteSeriesCommand extends OnlineCommand {
             printMessage("warning: the trash has no space for about " + preview.getNotRestorable()
                     + " or more of these series, so their deletion cannot be undone");
         }
-        if (isDryRun) {
-            return ExitCode.DONE;
-        }
-        printMessage("nothing was deleted: " + count + " series match; --expect=" + count
-                + " deletes them, unless the count changes");
-        return ExitCode.REFUSED;
+        return finishPreview("nothing was deleted: " + count + " series match; --expect=" + count + " deletes them");
     }
 
     private static Report buildPreviewReport(DeleteSeriesReply reply) {

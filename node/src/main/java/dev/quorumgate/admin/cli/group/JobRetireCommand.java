@@ -3,13 +3,11 @@ package dev.quorumgate.admin.cli.group;
 import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.admin.cli.base.OnlineCommand;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.RetireJobReply;
 import dev.quorumgate.proto.admin.RetireJobRequest;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +27,7 @@ import picocli.CommandLine.Parameters;
                 "Retire a job or one check: delete its groups, its runs and its ping settings,"
                         + " so that it is no longer expected. If it has more than one group, --yes or --expect is required;"
                         + " without either, the groups are listed, and the exit code is 6. 'group restore' undoes the retirement.")
-public final class JobRetireCommand extends OnlineCommand {
+public final class JobRetireCommand extends DeletionCommand {
     @Parameters(arity = "0..1", paramLabel = "NAME", description = "The job.")
     private Optional<String> jobArgument = Optional.empty();
 
@@ -49,27 +47,10 @@ public final class JobRetireCommand extends OnlineCommand {
                     "Only this check, as 'job list --job' shows it. '{}' is the check with no labels besides job.")
     private Optional<String> check = Optional.empty();
 
-    @Option(names = "--dry-run", description = "Show what would be retired.")
-    private boolean isDryRun;
-
-    @Option(
-            names = "--expect",
-            paramLabel = "N",
-            description = "Retire the job or check only if it has exactly N groups.")
-    private Optional<Long> expectedCount = Optional.empty();
-
-    @Option(names = "--yes", description = "Retire the job or check regardless of its number of groups.")
-    private boolean isConfirmed;
-
-    @Override
-    protected Duration maxWait() {
-        return isDryRun ? timeout() : timeout().plus(BULK_TIMEOUT);
-    }
-
     @Override
     protected ExitCode run(Endpoints endpoints) {
         RetireJobRequest.Builder request = buildRequest();
-        if (!isDryRun && (isConfirmed || expectedCount.isPresent())) {
+        if (isConfirmed()) {
             expectedCount.ifPresent(request::setExpectedCount);
             return retire(endpoints, request);
         }
@@ -85,12 +66,8 @@ public final class JobRetireCommand extends OnlineCommand {
         if (preview.getMatchingCount() < preview.getGroups()) {
             printMessage("showing " + preview.getMatchingCount() + " of " + preview.getGroups() + " groups");
         }
-        if (isDryRun) {
-            return ExitCode.DONE;
-        }
-        printMessage("nothing was retired: it has " + preview.getGroups() + " groups; --expect=" + preview.getGroups()
-                + " retires them, unless the count changes");
-        return ExitCode.REFUSED;
+        return finishPreview("nothing was retired: it has " + preview.getGroups() + " groups; --expect="
+                + preview.getGroups() + " retires them");
     }
 
     private RetireJobRequest.Builder buildRequest() {

@@ -31,11 +31,10 @@ public final class RulesEditCommand extends RulesChangeCommand {
     @Override
     protected ExitCode run() throws Exception {
         GetRulesReply original = fetchRules();
+        OptionalLong version = OptionalLong.of(original.getVersion());
         if (!original.getFile().isEmpty()) {
-            throw new CliException(
-                    ExitCode.REFUSED,
-                    "nothing was changed, because the rules come from --rules.file; edit " + original.getFile()
-                            + " on every member");
+            // The cluster rejects even unchanged rules, so the user learns the reason before editing.
+            sendRules(original.getFile(), ApplyRulesRequest.newBuilder().setText(original.getText()), version);
         }
         Optional<Prompt> prompt = assumeYes ? Optional.empty() : Prompt.openIfInteractive(err(), false);
         try (RulesDraftFile draft = new RulesDraftFile(original.getText(), this::printMessage)) {
@@ -46,7 +45,7 @@ public final class RulesEditCommand extends RulesChangeCommand {
                     printMessage("nothing was changed, because the file was not modified");
                     return ExitCode.DONE;
                 }
-                code = submitDraft(draft, OptionalLong.of(original.getVersion()), prompt);
+                code = submitDraft(draft, version, prompt);
             } while (code != ExitCode.DONE
                     && prompt.isPresent()
                     && prompt.get().confirm("Edit again?", code == ExitCode.USAGE));
