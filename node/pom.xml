@@ -77,7 +77,7 @@
       <artifactId>bcrypt</artifactId>
     </dependency>
     <dependency>
-      <!-- Only for `quorumgate tls`. A node does not need it on its class path. -->
+      <!-- For `quorumgate tls`. A node loads it only to read a PKCS#1 or SEC 1 key. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
@@ -258,6 +258,22 @@
             </manifestEntries>
           </archive>
         </configuration>
+        <executions>
+          <execution>
+            <!-- What cluster-tests shares. It has its own directory, because scripts expect one jar in target. -->
+            <id>test-support</id>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <archive combine.self="override"/>
+              <outputDirectory>${project.build.directory}/test-support</outputDirectory>
+              <includes>
+                <include>dev/quorumgate/FreePorts.class</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <groupId>gg.jte</groupId>

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Allocates ports for servers that must know their port before they bind. The ports are below the ephemeral range,
- * because another test could get an ephemeral port before the server starts.
+ * because another test or an outgoing connection could get an ephemeral port while the server is down.
  */
 public final class FreePorts {
     private static final int LOWEST = 12_000;

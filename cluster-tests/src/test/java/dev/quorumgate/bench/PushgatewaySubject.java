@@ -1,6 +1,6 @@
 package dev.quorumgate.bench;
 
-import dev.quorumgate.clustertests.harness.FreePorts;
+import dev.quorumgate.FreePorts;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;

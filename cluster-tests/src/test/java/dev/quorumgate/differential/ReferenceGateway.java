@@ -1,7 +1,7 @@
 package dev.quorumgate.differential;
 
+import dev.quorumgate.FreePorts;
 import dev.quorumgate.clustertests.harness.Await;
-import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestRun;

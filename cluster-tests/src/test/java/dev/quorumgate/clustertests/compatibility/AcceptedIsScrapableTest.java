@@ -3,9 +3,9 @@ package dev.quorumgate.clustertests.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.quorumgate.FreePorts;
 import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;

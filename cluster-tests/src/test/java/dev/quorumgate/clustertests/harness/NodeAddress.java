@@ -1,5 +1,6 @@
 package dev.quorumgate.clustertests.harness;
 
+import dev.quorumgate.FreePorts;
 import java.net.URI;
 
 /** The host and ports at which clients and other members reach a node. */

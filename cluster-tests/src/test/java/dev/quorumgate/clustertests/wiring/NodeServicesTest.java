@@ -5,12 +5,12 @@ import static dev.quorumgate.clustertests.wiring.Nodes.requireOk;
 import static dev.quorumgate.clustertests.wiring.Nodes.scrape;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.FreePorts;
 import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
-import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;

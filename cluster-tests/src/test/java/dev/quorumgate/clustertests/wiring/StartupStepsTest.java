@@ -4,12 +4,12 @@ import static dev.quorumgate.clustertests.wiring.Nodes.push;
 import static dev.quorumgate.clustertests.wiring.Nodes.scrape;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.FreePorts;
 import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Directories;
-import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Program;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;

@@ -1,6 +1,6 @@
 package dev.quorumgate.clustertests.harness.machine;
 
-import dev.quorumgate.clustertests.harness.FreePorts;
+import dev.quorumgate.FreePorts;
 import dev.quorumgate.clustertests.harness.Network;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.TestRun;

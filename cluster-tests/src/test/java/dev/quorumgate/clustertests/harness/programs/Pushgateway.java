@@ -1,8 +1,8 @@
 package dev.quorumgate.clustertests.harness.programs;
 
 import com.google.gson.JsonParser;
+import dev.quorumgate.FreePorts;
 import dev.quorumgate.clustertests.harness.Await;
-import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.net.URI;

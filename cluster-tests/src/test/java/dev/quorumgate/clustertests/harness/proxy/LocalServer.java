@@ -2,7 +2,7 @@ package dev.quorumgate.clustertests.harness.proxy;
 
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
-import dev.quorumgate.clustertests.harness.FreePorts;
+import dev.quorumgate.FreePorts;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,8 +2,8 @@ package dev.quorumgate.clustertests.harness.shipped;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.quorumgate.FreePorts;
 import dev.quorumgate.clustertests.harness.Build;
-import dev.quorumgate.clustertests.harness.FreePorts;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestRun;
