@@ -22,6 +22,7 @@ public record ListenAddress(String host, int port) {
     private static final String PERMISSION_DENIED = "Permission denied";
     private static final int FIRST_UNPRIVILEGED_PORT = 1024;
 
+    /** Guava's parser rejects {@code [10.0.0.1]:9091}, which templates write to support both IP versions. */
     private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[([^\\]]*)\\]|[^:\\[\\]]*):(\\d{1,5})");
 
     /** Parses {@code host:port}, {@code :port} or {@code [ipv6]:port}. */

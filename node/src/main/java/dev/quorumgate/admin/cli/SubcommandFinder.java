@@ -12,7 +12,8 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Finds the command and subcommand names among the flags, so that {@code --endpoints X member list} means
- * {@code member list --endpoints X}.
+ * {@code member list --endpoints X}. Picocli's inherited options would not cover a flag of a single command, as in
+ * {@code --dry-run group delete}.
  */
 public final class SubcommandFinder {
     private static final Set<String> TOP_LEVEL_FLAGS =

@@ -120,7 +120,7 @@ public final class Pem {
         };
     }
 
-    /** A class of its own, so that only PKCS#1 and SEC 1 keys load Bouncy Castle, whose first use takes 180 ms. */
+    /** A class of its own, so that only PKCS#1 and SEC 1 keys load Bouncy Castle, whose first use takes 0.1 s. */
     private static final class TraditionalKeys {
         static byte[] toPkcs8(String type, byte[] der) throws InvalidPemException {
             // The original block may lack line breaks, which the parser needs.
