@@ -1,8 +1,8 @@
 package dev.quorumgate.app.bootstrap;
 
+import com.google.common.base.Throwables;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.RaftNode;
-import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.grpc.PortCheck;
 import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
@@ -35,7 +35,8 @@ public final class InitialCatchUp {
                         .log("caught up with the log");
                 return;
             } catch (ExecutionException e) {
-                String reason = "not ready yet: " + Futures.rootCause(e).getMessage() + describeUnreachablePorts(node);
+                String reason =
+                        "not ready yet: " + Throwables.getRootCause(e).getMessage() + describeUnreachablePorts(node);
                 onNotReady.accept(reason);
                 logger.warn(reason);
             }

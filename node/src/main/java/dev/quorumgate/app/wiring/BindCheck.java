@@ -1,6 +1,6 @@
 package dev.quorumgate.app.wiring;
 
-import dev.quorumgate.common.concurrent.Futures;
+import com.google.common.base.Throwables;
 import dev.quorumgate.config.ListenAddress;
 import java.io.IOException;
 
@@ -31,7 +31,7 @@ public final class BindCheck {
         String reason = address.toSocketAddress().isUnresolved()
                 ? "no host of this name is known; correct it, or the DNS or hosts file of this machine"
                 : ListenAddress.explainBindError(
-                        String.valueOf(Futures.rootCause(cause).getMessage()));
+                        String.valueOf(Throwables.getRootCause(cause).getMessage()));
         return new IOException(flag + ": cannot listen on '" + address + "': " + reason, cause);
     }
 }

@@ -1,10 +1,10 @@
 package dev.quorumgate.app.wiring;
 
+import com.google.common.base.Throwables;
 import dev.quorumgate.admin.service.AdminEndpoint;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
-import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.audit.AuditLog;
 import dev.quorumgate.gateway.rules.RulesFile;
@@ -100,7 +100,8 @@ public final class RulesFileSync {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
-            recordDifference("applying it has failed: " + Futures.rootCause(e).getMessage(), true);
+            recordDifference(
+                    "applying it has failed: " + Throwables.getRootCause(e).getMessage(), true);
         }
     }
 

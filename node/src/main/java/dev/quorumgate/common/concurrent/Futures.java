@@ -39,12 +39,4 @@ public final class Futures {
         }
         return cause;
     }
-
-    public static Throwable rootCause(Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root;
-    }
 }

@@ -1,6 +1,6 @@
 package dev.quorumgate.common.grpc;
 
-import dev.quorumgate.common.concurrent.Futures;
+import com.google.common.base.Throwables;
 import dev.quorumgate.common.text.Utf16;
 import io.grpc.Status;
 import java.net.UnknownHostException;
@@ -30,14 +30,14 @@ public final class CallFailure {
             }
         }
         // Netty prefixes the message with the system call and the error number.
-        return String.valueOf(Futures.rootCause(failure).getMessage())
+        return String.valueOf(Throwables.getRootCause(failure).getMessage())
                 .replaceFirst("^\\w+\\(\\.\\.\\) failed with error\\(-?\\d+\\): ", "");
     }
 
     /** Describes a failure like {@link #describe}, but adds its typical cause in a newly set up cluster. */
     public static String describeWithHint(Throwable failure) {
         String message = describe(failure).lines().findFirst().orElse("");
-        if (Futures.rootCause(failure) instanceof UnknownHostException) {
+        if (Throwables.getRootCause(failure) instanceof UnknownHostException) {
             return "this machine cannot resolve that name; check the DNS or /etc/hosts";
         }
         if (message.matches("(?i).*connection refused.*")) {

@@ -1,5 +1,6 @@
 package dev.quorumgate.http.push;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.base.Utf8;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
@@ -8,8 +9,6 @@ import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -172,10 +171,7 @@ public final class GroupingKeyPath {
      * @return the decoded bytes, one per character
      */
     private static String decodeBase64Component(String component, UnaryOperator<String> errorContext) {
-        int end = component.length();
-        while (end > 0 && component.charAt(end - 1) == '=') {
-            end--;
-        }
+        int end = CharMatcher.is('=').trimTrailingFrom(component).length();
         int validLength = 0;
         while (validLength < end && (BASE64_ALPHABET + "\r\n").indexOf(component.charAt(validLength)) >= 0) {
             validLength++;
@@ -195,7 +191,7 @@ public final class GroupingKeyPath {
         return new String(Base64.getUrlDecoder().decode(base64), StandardCharsets.ISO_8859_1);
     }
 
-    /** Decodes a label name whose bytes are already known to be valid UTF-8. */
+    /** Decodes a string whose bytes are already known to be valid UTF-8. */
     private static String decodeValidUtf8(String name) {
         return new String(name.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
@@ -220,14 +216,8 @@ public final class GroupingKeyPath {
         if (Utf8.encodedLength(bytes) == bytes.length()) {
             return Optional.of(bytes); // ASCII
         }
-        try {
-            return Optional.of(StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes.getBytes(StandardCharsets.ISO_8859_1)))
-                    .toString());
-        } catch (CharacterCodingException e) {
-            return Optional.empty();
-        }
+        boolean isValid = Utf8.isWellFormed(bytes.getBytes(StandardCharsets.ISO_8859_1));
+        return isValid ? Optional.of(decodeValidUtf8(bytes)) : Optional.empty();
     }
 
     private static String quote(String bytes) {

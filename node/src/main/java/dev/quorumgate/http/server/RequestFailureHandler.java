@@ -1,5 +1,6 @@
 package dev.quorumgate.http.server;
 
+import com.google.common.base.Throwables;
 import dev.quorumgate.common.concurrent.Futures;
 import io.javalin.http.Context;
 import jakarta.servlet.http.HttpServletResponse;
@@ -75,27 +76,18 @@ public final class RequestFailureHandler {
 
     /** Returns whether a failure was caused by a timeout, meaning that the client was too slow. */
     static boolean isTimeout(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof TimeoutException) {
-                return true;
-            }
-        }
-        return false;
+        return Throwables.getCausalChain(failure).stream().anyMatch(TimeoutException.class::isInstance);
     }
 
     private static boolean isConnectionFailure(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            // "Connection reset" and "broken pipe" are plain IOExceptions, and an HTTP/2 stream reset by the client is
-            // an EOFException. Unlisted subclasses are not connection failures.
-            if (cause instanceof QuietException
-                    || cause instanceof EOFException
-                    || cause instanceof TimeoutException
-                    || cause instanceof ClosedChannelException
-                    || cause instanceof SocketException
-                    || cause.getClass() == IOException.class) {
-                return true;
-            }
-        }
-        return false;
+        // "Connection reset" and "broken pipe" are plain IOExceptions, and an HTTP/2 stream reset by the client is an
+        // EOFException. Unlisted subclasses are not connection failures.
+        return Throwables.getCausalChain(failure).stream()
+                .anyMatch(cause -> cause instanceof QuietException
+                        || cause instanceof EOFException
+                        || cause instanceof TimeoutException
+                        || cause instanceof ClosedChannelException
+                        || cause instanceof SocketException
+                        || cause.getClass() == IOException.class);
     }
 }

@@ -79,11 +79,7 @@ public record RequestPath(String decoded) {
     }
 
     RequestPath withoutTrailingSlashes() {
-        int end = decoded.length();
-        while (end > 0 && decoded.charAt(end - 1) == '/') {
-            end--;
-        }
-        return new RequestPath(decoded.substring(0, end));
+        return new RequestPath(CharMatcher.is('/').trimTrailingFrom(decoded));
     }
 
     /** Returns whether this path equals {@code prefix} or is a subpath of it. */

@@ -1,9 +1,9 @@
 package dev.quorumgate.admin.cli.base;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
-import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.tls.HandshakeFailureLogger;
 import dev.quorumgate.proto.admin.NoQuorum;
 import dev.quorumgate.proto.admin.QuorumSafety;
@@ -55,7 +55,7 @@ public final class ServerErrors {
         if (tlsReason.isPresent()) {
             return new CliException(ExitCode.AUTHENTICATION, address + ": " + tlsReason.get());
         }
-        Throwable root = Futures.rootCause(failure);
+        Throwable root = Throwables.getRootCause(failure);
         String reason = root == failure
                 ? Optional.ofNullable(failure.getStatus().getDescription()).orElse("no reason given")
                 : Optional.ofNullable(root.getMessage()).orElse(root.toString());

@@ -1,8 +1,8 @@
 package dev.quorumgate.admin.cli.doctor;
 
+import com.google.common.base.Throwables;
 import dev.quorumgate.admin.cli.base.HttpRequests;
 import dev.quorumgate.admin.cli.base.JvmProxy;
-import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.tls.CaCertificates;
 import dev.quorumgate.common.tls.CertificateChain;
 import dev.quorumgate.common.tls.CertificateProbe;
@@ -215,11 +215,11 @@ final class HttpCheck {
     private void reportRequestFailure(String url, IOException failure, Optional<String> proxyAdvice, Duration probeWait)
             throws InterruptedException {
         if (CLIENT_CERT_ALERT
-                .matcher(String.valueOf(Futures.rootCause(failure).getMessage()))
+                .matcher(String.valueOf(Throwables.getRootCause(failure).getMessage()))
                 .find()) {
             warnClientCertRequired(url);
             probeCertificate(url, probeWait);
-        } else if (Futures.rootCause(failure) instanceof CertificateExpiredException expired) {
+        } else if (Throwables.getRootCause(failure) instanceof CertificateExpiredException expired) {
             findings.addError(
                     "http",
                     url,
