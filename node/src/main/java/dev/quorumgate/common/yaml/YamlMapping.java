@@ -1,5 +1,6 @@
 package dev.quorumgate.common.yaml;
 
+import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.common.text.ValidationErrors;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -212,7 +213,10 @@ public final class YamlMapping {
                         key,
                         candidate,
                         "a string"))
-                .map(scalar -> new Scalar(key, ((ScalarNode) scalar).getValue(), positionOf(scalar), errors));
+                .map(ScalarNode.class::cast)
+                .filter(scalar ->
+                        checkType(Utf16.isWellFormed(scalar.getValue()), key, scalar, "text without a lone surrogate"))
+                .map(scalar -> new Scalar(key, scalar.getValue(), positionOf(scalar), errors));
     }
 
     /** Records a type error unless the value has the expected type. Returns true if the type is correct. */

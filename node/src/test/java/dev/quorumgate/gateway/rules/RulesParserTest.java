@@ -34,6 +34,7 @@ class RulesParserTest {
             rules: [{match: '{}', schedule: '@daily', expected_every: 1h}]  | 1:23: schedule: a rule takes either
             rules: [{match: '{}', failed_when: 'a = 0'}]   | 1:36: failed_when: expected the name of a metric
             rules: [{match: '{}', failed_when: 'a > 0 or b > 0'}]           | 1:36: failed_when: expected the name of a metric
+            rules: [{match: '{}', labels: {a: "\\ud800"}}] | 1:35: the value of each key: expected text without a lone surrogate
             rules: [{match: '{}', run_labels: job}]        | 1:35: run_labels: expected the name of a grouping label
             rules: [{match: '{}', run_labels: [a, __b]}]   | 1:39: run_labels: expected the name of a grouping label
             rules: [{match: '{}', run_labels: 'a, b'}]     | 1:35: run_labels: expected the name of a grouping label
