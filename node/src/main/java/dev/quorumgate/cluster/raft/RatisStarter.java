@@ -174,6 +174,7 @@ final class RatisStarter {
                 stateMachine::currentTerm,
                 stateMachine::isVoteWriteBlocked);
         VotingPeriod voting = new VotingPeriod(() -> fencingState.get().quorumSyncLatency());
+        stateMachine.setLeaderChangeListener(voting::onLeaderChange);
         // The transport reads this timeout once, for votes and other unary calls. Appenders read it later.
         TimeDuration requestTimeout = RaftServerConfigKeys.Rpc.requestTimeout(properties);
         RaftServerConfigKeys.Rpc.setRequestTimeout(
@@ -182,7 +183,7 @@ final class RatisStarter {
                 .setServerId(RatisPeers.toPeerId(settings.self().id()))
                 .setGroup(RaftGroup.valueOf(groupId(), initialPeers()))
                 .setStateMachine(stateMachine)
-                .setProperties(BoundedAppenders.install(properties))
+                .setProperties(voting.extendTimeouts(BoundedAppenders.install(properties)))
                 .setParameters(portFilter.buildServerParameters(
                         () -> fencingState.get().isFenced(), voting))
                 .setOption(RaftStorage.StartupOption.RECOVER)

@@ -6,13 +6,16 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys.Rpc;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.util.TimeDuration;
+import org.apache.ratis.util.Timestamp;
 
 /**
  * Extends a candidate's election timeout by a voting period, in which voters with slow disks can persist their votes.
@@ -46,19 +49,27 @@ public final class VotingPeriod extends RequestFilter {
     private volatile BooleanSupplier isCandidate = () -> false;
     private volatile BooleanSupplier isLeader = () -> false;
     private volatile BooleanSupplier isStoringVote = () -> false;
+    private volatile AtomicReference<Timestamp> roleStart = new AtomicReference<>();
+    private volatile boolean hasBeenCandidate;
     private volatile long endNanos = System.nanoTime();
 
     public VotingPeriod(Supplier<Duration> quorumSyncLatency) {
         this.quorumSyncLatency = quorumSyncLatency;
     }
 
-    /** Overrides a server's election timeouts. Uses private fields, because Ratis has no setting for this purpose. */
+    /** Returns a copy of the properties, with which the server must be built. */
+    public RaftProperties extendTimeouts(RaftProperties properties) {
+        return new ExtendedTimeouts(properties);
+    }
+
+    /** Applies the period to a server's elections. Uses private fields, because Ratis has no setting for it. */
+    @SuppressWarnings("unchecked") // the field's declared type
     public void install(RaftServer.Division server, VoteFile voteFile) {
         isCandidate = server.getInfo()::isCandidate;
         isLeader = server.getInfo()::isLeader;
         isStoringVote = voteFile::isWriting;
-        PrivateField.set(server.getClass(), server, "divisionProperties", new ExtendedTimeouts(server.properties()));
-        AtomicBoolean usesStartupTimeouts = (AtomicBoolean) PrivateField.get(server, "firstElectionSinceStartup");
+        roleStart = (AtomicReference<Timestamp>) PrivateField.get(PrivateField.get(server, "role"), "transitionTime");
+        AtomicBoolean usesFirstTimeouts = (AtomicBoolean) PrivateField.get(server, "firstElectionSinceStartup");
         voteFile.setWriteListener(writeDuration -> {
             if (isCandidate.getAsBoolean()) {
                 // Right after a restart, only the local disk's latency is known.
@@ -66,9 +77,20 @@ public final class VotingPeriod extends RequestFilter {
                         + Math.max(
                                 duration().toNanos(),
                                 durationForLatency(writeDuration.dividedBy(2)).toNanos());
-                usesStartupTimeouts.set(false);
+                hasBeenCandidate = true;
+                usesFirstTimeouts.set(true); // Ratis clears it when the election ends
             }
         });
+    }
+
+    /**
+     * Gives a winner the rest of its period for the first heartbeat responses, because some voters may still be
+     * persisting the term. Ratis checks a leader's quorum only after it has had its role for one election timeout.
+     */
+    public void onLeaderChange() {
+        if (isLeader.getAsBoolean()) {
+            roleStart.set(Timestamp.currentTime().addTimeMs(remainingMillis()));
+        }
     }
 
     /** Returns the election timeout extension, based on the fsync latencies that the other voters have reported. */
@@ -97,47 +119,25 @@ public final class VotingPeriod extends RequestFilter {
         return isPreVote && isVoting() ? Status.UNAVAILABLE.withDescription("an election is in progress") : Status.OK;
     }
 
-    private final class ExtendedTimeouts implements DivisionProperties {
-        private final DivisionProperties configured;
-
-        ExtendedTimeouts(DivisionProperties configured) {
-            this.configured = configured;
+    /**
+     * Ratis reads the regular timeouts only once, but the "first election" timeouts at each use. Once this node has
+     * been a candidate, the latter are therefore the regular timeouts plus the rest of the period.
+     */
+    private final class ExtendedTimeouts extends RaftProperties {
+        ExtendedTimeouts(RaftProperties configured) {
+            super(configured);
         }
 
         @Override
-        public int minRpcTimeoutMs() {
-            // A leader derives its heartbeat interval from the minimum.
-            int extension = isCandidate.getAsBoolean() ? remainingMillis() : 0;
-            minTimeoutExtension.set(extension);
-            return configured.minRpcTimeoutMs() + extension;
-        }
-
-        @Override
-        public int maxRpcTimeoutMs() {
-            // The winner also waits longer for its first heartbeat responses.
-            int extension = Math.max(minTimeoutExtension.get(), remainingMillis());
-            minTimeoutExtension.remove();
-            return configured.maxRpcTimeoutMs() + extension;
-        }
-
-        @Override
-        public TimeDuration minRpcTimeout() {
-            return configured.minRpcTimeout();
-        }
-
-        @Override
-        public TimeDuration maxRpcTimeout() {
-            return configured.maxRpcTimeout();
-        }
-
-        @Override
-        public TimeDuration rpcSleepTime() {
-            return configured.rpcSleepTime();
-        }
-
-        @Override
-        public TimeDuration rpcSlownessTimeout() {
-            return configured.rpcSlownessTimeout();
+        public TimeDuration getTimeDuration(String key, TimeDuration defaultValue, TimeUnit unit) {
+            if (hasBeenCandidate && key.equals(Rpc.FIRST_ELECTION_TIMEOUT_MIN_KEY)) {
+                minTimeoutExtension.set(remainingMillis());
+                return Rpc.timeoutMin(this).add(minTimeoutExtension.get(), TimeUnit.MILLISECONDS);
+            }
+            if (hasBeenCandidate && key.equals(Rpc.FIRST_ELECTION_TIMEOUT_MAX_KEY)) {
+                return Rpc.timeoutMax(this).add(minTimeoutExtension.get(), TimeUnit.MILLISECONDS);
+            }
+            return super.getTimeDuration(key, defaultValue, unit);
         }
     }
 }
