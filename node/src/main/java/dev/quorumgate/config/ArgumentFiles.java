@@ -2,7 +2,6 @@ package dev.quorumgate.config;
 
 import dev.quorumgate.common.text.UnicodeText;
 import dev.quorumgate.common.text.ValidationErrors;
-import dev.quorumgate.storage.directory.DataLayout;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
@@ -11,19 +10,15 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Expands {@code @FILE} command-line arguments into the contents of the flags file, as the Pushgateway does. */
 final class ArgumentFiles {
     private static final int FILES_MAX = 100;
 
-    private final Map<String, String> environment;
     private final ValidationErrors<Flag> errors;
 
-    ArgumentFiles(Map<String, String> environment, ValidationErrors<Flag> errors) {
-        this.environment = environment;
+    ArgumentFiles(ValidationErrors<Flag> errors) {
         this.errors = errors;
     }
 
@@ -67,50 +62,22 @@ final class ArgumentFiles {
     }
 
     /**
-     * Splits one line of a flags file into arguments. A value that is an existing path is never split, because the node
-     * would then start without the data stored there.
+     * Returns the argument on one line of a flags file, if any. A value that is an existing path is never cut off,
+     * because the node would then start without the data stored there.
      */
-    private List<String> parseLine(String line, Consumer<String> onError) {
+    private static List<String> parseLine(String line, Consumer<String> onError) {
         List<String> arguments = FlagsLine.split(line);
         String wholeValue = line.replaceFirst("^--[^=]*=", "");
-        if (!arguments.isEmpty() && !arguments.get(0).endsWith(wholeValue) && isPathInUse(wholeValue)) {
-            if (arguments.size() > 1) {
-                onError.accept("this looks like several flags, but the path '" + wholeValue
-                        + "' is in use. Rename the path and put each flag on its own line, or put the path in quotes");
-            }
+        if (arguments.size() > 1) {
+            onError.accept(
+                    "'" + arguments.get(1).replaceFirst("=.*", "")
+                            + "' follows another flag; put each flag on its own line, or quote the value if this is part of it");
+        } else if (!arguments.isEmpty() && !arguments.get(0).endsWith(wholeValue) && isPathInUse(wholeValue)) {
             return List.of(line);
-        }
-        if (arguments.stream().anyMatch(FlagsLine::hasUnclosedQuote)) {
+        } else if (arguments.stream().anyMatch(FlagsLine::hasUnclosedQuote)) {
             onError.accept("the closing quote is missing");
         }
-        if (arguments.stream().skip(1).anyMatch(this::wouldAbandonData)) {
-            onError.accept(
-                    Flag.STORAGE_PATH
-                            + " follows another flag, and the default data directory contains data. To keep that data, delete the flag; to start empty, put it on its own line");
-        }
         return arguments;
-    }
-
-    /**
-     * Returns whether the argument sets {@code --storage.path} to a directory without node data while the default
-     * directory has data. Versions up to 0.3.0 ignored a second flag on a line, and so stored their data in the default
-     * directory.
-     */
-    private boolean wouldAbandonData(String argument) {
-        String prefix = Flag.STORAGE_PATH + "=";
-        String environmentPath = environment
-                .getOrDefault(Flag.STORAGE_PATH.environmentVariable(), "")
-                .strip();
-        try {
-            return argument.startsWith(prefix)
-                    && !DataLayout.hasNodeData(Path.of(argument.substring(prefix.length())))
-                    && DataLayout.hasNodeData(
-                            environmentPath.isEmpty()
-                                    ? DefaultStorage.resolve(environment, Optional.empty())
-                                    : Path.of(environmentPath));
-        } catch (InvalidPathException e) {
-            return false;
-        }
     }
 
     private static boolean isPathInUse(String path) {

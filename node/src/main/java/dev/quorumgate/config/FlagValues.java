@@ -22,7 +22,7 @@ final class FlagValues {
      */
     FlagValues(List<String> commandLine, Map<String, String> environment, ValidationErrors<Flag> errors) {
         this.errors = errors;
-        readArguments(new ArgumentFiles(environment, errors).expand(commandLine));
+        readArguments(new ArgumentFiles(errors).expand(commandLine));
         readEnvironment(environment);
     }
 

@@ -6,8 +6,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Splits a line of a flags file into arguments. Unlike in a shell, a value may contain spaces and backslashes without
- * quotes.
+ * Splits a line of a flags file into arguments, so that a second flag is never taken for part of a value. Unlike in a
+ * shell, a value may contain spaces and backslashes without quotes.
  */
 final class FlagsLine {
     /**

@@ -50,14 +50,20 @@ class FlagsFileTest {
         assertThat(FlagsLine.split("--a.b=" + value)).containsExactly("--a.b=" + value);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"--web.config.file=web.yml", "--storage.path /new", "--web.enable-admin-api", "@/more"})
+    void rejectsSecondFlagOnLine(String second) {
+        assertThatThrownBy(() -> readFlagsFile("# flags\n--persistence.file=/pg.data " + second))
+                .hasMessageContaining("@" + directory.resolve("flags") + ", line 2: '"
+                        + second.replaceFirst("[= ].*", "") + "' follows another flag; put each flag on its own line");
+    }
+
     @Test
-    void parsesAndValidatesSecondFlagOnSameLine() throws Exception {
-        assertThat(readFlagsFile("--persistence.file=/pg.data --web.config.file=web.yml")
-                        .web()
-                        .configFile())
-                .contains(Path.of("web.yml"));
-        assertThatThrownBy(() -> readFlagsFile("--persistence.file=/pg.data --web.confg.file=web.yml"))
-                .hasMessageContaining("did you mean --web.config.file");
+    void acceptsFlagsOnSeparateLinesAndQuotedValueThatLooksLikeFlag() throws Exception {
+        NodeConfig config = readFlagsFile("--storage.path='/x --log.level=debug' \\\n--web.config.file web.yml # TLS");
+
+        assertThat(config.storage()).isEqualTo(Path.of("/x --log.level=debug"));
+        assertThat(config.web().configFile()).contains(Path.of("web.yml"));
     }
 
     @Test
@@ -68,15 +74,6 @@ class FlagsFileTest {
 
         assertThat(config.storage()).isEqualTo(data);
         assertThat(config.warnings()).singleElement().asString().contains("looks like a comment");
-    }
-
-    @Test
-    void rejectsExistingPathThatLooksLikeSeveralFlags() throws IOException {
-        Path file = directory.resolve("pg.data --web.config.file=web.yml");
-        Files.createDirectory(Path.of(file + ".quorumgate"));
-
-        assertThatThrownBy(() -> readFlagsFile("# flags\n--persistence.file=" + file))
-                .hasMessageContaining("line 2: this looks like several flags");
     }
 
     @Test
@@ -102,20 +99,7 @@ class FlagsFileTest {
         assertThatThrownBy(() -> readFlagsFile("--storage.path=\"/x"))
                 .hasMessageContaining("line 1: the closing quote is missing");
         assertThatThrownBy(() -> readFlagsFile("--storage.path=/x -web.config.file web.yml"))
-                .hasMessageContaining("unexpected argument");
-    }
-
-    @Test
-    void rejectsMidLineStoragePathThatWouldAbandonExistingData() throws Exception {
-        List<String> file = List.of(
-                "@" + Files.writeString(directory.resolve("flags"), "--persistence.file=/pg --storage.path=/new"));
-        Map<String, String> environment = Map.of("QUORUMGATE_STORAGE_PATH", directory.toString());
-        assertThat(NodeConfigReader.read(file, environment).storage()).isEqualTo(Path.of("/new"));
-
-        Files.createFile(directory.resolve("identity"));
-
-        assertThatThrownBy(() -> NodeConfigReader.read(file, environment))
-                .hasMessageContaining("line 1: --storage.path follows another flag");
+                .hasMessageContaining("follows another flag");
     }
 
     private NodeConfig readFlagsFile(String content) throws IOException, InvalidConfigException {

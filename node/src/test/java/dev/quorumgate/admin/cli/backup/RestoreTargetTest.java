@@ -83,7 +83,8 @@ class RestoreTargetTest {
                 "QUORUMGATE_STORAGE_PATH",
                 "/srv/data",
                 "QUORUMGATE_SERVICE_FLAGS",
-                Files.writeString(directory.resolve("flags"), flags).toString());
+                Files.writeString(directory.resolve("flags"), flags.replace(' ', '\n'))
+                        .toString());
         return RestoreTarget.of(
                 optionalIfNonEmpty(path).map(Path::of),
                 Optional.empty(),
