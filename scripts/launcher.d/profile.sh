@@ -15,17 +15,21 @@ choose_profile() {
 }
 
 # Adds the options of the profile to $jvm, and sets $collector.
+# Java 27 does not start with more threads per compiler than processors, and only the JVM knows how many processors a container
+# has. It always accepts two threads in all.
 apply_profile() {
   jvm+=("-Dquorumgate.profile=$profile")
   collector=(-XX:+UseG1GC)
   case $profile in
     burst)
       # Compile early, on more threads. Keep the code, which the collections of an idle node would evict.
-      jvm+=(-XX:{TieredStopAtLevel=1,CompileThresholdScaling=0.2,CICompilerCount=4,ReservedCodeCacheSize=200m,NmethodSweepActivity=0})
+      jvm+=(-XX:{TieredStopAtLevel=1,CompileThresholdScaling=0.2,ReservedCodeCacheSize=200m,NmethodSweepActivity=0})
+      jvm+=("-XX:CICompilerCount=$((java_version > 25 ? 2 : 4))")
       ;;
     throughput)
       # The full rate comes sooner if the optimizing compiler inlines less, gets more of a busy machine, and goes on when much is waiting.
-      jvm+=(-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:CICompilerCount=6 -XX:Tier3LoadFeedback=1000)
+      jvm+=(-XX:FreqInlineSize=100 -XX:InlineSmallCode=1000 -XX:Tier3LoadFeedback=1000)
+      ((java_version > 25)) || jvm+=(-XX:CICompilerCount=6)
       ;;
     small)
       # There is no room for G1, for a cache, or for much compiled code.

@@ -108,7 +108,8 @@ class ScriptsTest {
                 "test",
                 "test-ca",
                 "try-deb",
-                "try-readme"
+                "try-readme",
+                "with-jdk"
             })
     void scriptPrintsUsageForHelpFlag(String name) throws Exception {
         Shell.Result result = Shell.run(List.of(scriptPath(name), "--help"));
