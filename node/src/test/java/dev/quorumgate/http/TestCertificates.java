@@ -38,7 +38,7 @@ public final class TestCertificates {
             for name in good expired strange; do cp ec.key $name.key; done
             for name in rsa pkcs1 ec sec1 ed; do signed $name ca 3650 DNS:localhost,IP:127.0.0.1; done
             signed good ca 3650 DNS:batch.example,IP:::1,email:ops@example.org,URI:spiffe://example/batch
-            signed expired ca -1 DNS:batch.example
+            signed expired ca 0 DNS:batch.example
             signed strange another 3650 DNS:batch.example
             openssl pkey -in ec.key -aes256 -passout pass:secret -out encrypted.key
             openssl rsa -in rsa.key -aes256 -passout pass:secret -traditional -out encrypted1.key
