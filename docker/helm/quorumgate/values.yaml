@@ -3,8 +3,6 @@
 
 # Number of Quorumgate pods: 1, 3 or 5.
 replicaCount: 3
-# Has no effect. The pods detect whether their cluster already exists.
-founded: false
 # Pods to run in maintenance mode, such as [quorumgate-0]. After their next restart, they stay up without running the server. See
 # "Loss of quorum" in docs/reference/kubernetes.md.
 maintenance: []

@@ -20,7 +20,7 @@ namespace: {{ . }}
 {{- end }}
 {{- end -}}
 
-{{/* The only label that a StatefulSet of earlier manifests selects by. Releases in one namespace differ in it. */}}
+{{/* The only label that the StatefulSet selects by, which an upgrade cannot change. Releases in one namespace differ in it. */}}
 {{- define "quorumgate.labels" -}}
 app.kubernetes.io/name: {{ include "quorumgate.name" . }}
 {{- end -}}
@@ -56,7 +56,7 @@ Not for selectors or volume claim templates, which are immutable, nor for pod te
 {{/*
 Takes the root and the values of an image. CRI-O refuses a short name, so the two default names get their registries here. A default
 in values.yaml would break the values that set only the registry, or only a repository that includes its registry.
-scripts/release adds the annotation publishedImage to the chart of a release. Images are published from 0.3.0 on.
+scripts/release adds the annotation publishedImage to the chart of a release.
 */}}
 {{- define "quorumgate.image" -}}
 {{- $root := index . 0 -}}
@@ -67,7 +67,7 @@ scripts/release adds the annotation publishedImage to the chart of a release. Im
   {{- $registry }}/{{ $name -}}
 {{- else if eq $image.repository "haproxy" -}}
   docker.io/library/{{ $name -}}
-{{- else if and $root.Chart.Annotations.publishedImage (regexMatch "^quorumgate:[0-9]+\\.[0-9]+\\.[0-9]+$" $name) (semverCompare ">=0.3.0" (trimPrefix "quorumgate:" $name)) -}}
+{{- else if and $root.Chart.Annotations.publishedImage (regexMatch "^quorumgate:[0-9]+\\.[0-9]+\\.[0-9]+$" $name) -}}
   {{- $root.Chart.Annotations.publishedImage }}{{ trimPrefix "quorumgate" $name -}}
 {{- else -}}
   {{- $name -}}

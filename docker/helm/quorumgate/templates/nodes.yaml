@@ -222,8 +222,7 @@ spec:
                     case " $QUORUMGATE_MAINTENANCE " in *" $QUORUMGATE_CLUSTER_NODE_ID "*) exit ;; esac
                     host=$QUORUMGATE_CLUSTER_NODE_ID.{{ $nodes }}
                     echo "127.0.0.1 $host" >/tmp/own-host && export QUORUMGATE_JAVA_OPTS=-Djdk.net.hosts.file=/tmp/own-host
-                    full=$(quorumgate drain --help | grep -om1 -e --allow-full-stop) # older images lack it
-                    quorumgate drain "$QUORUMGATE_CLUSTER_NODE_ID" --endpoints "$host:9192" $full --wait {{ max 0 (sub (int .Values.terminationGracePeriodSeconds) 60) }}s &
+                    quorumgate drain "$QUORUMGATE_CLUSTER_NODE_ID" --endpoints "$host:9192" --allow-full-stop --wait {{ max 0 (sub (int .Values.terminationGracePeriodSeconds) 60) }}s &
                     drain=$!
                     lookup() { LC_ALL=C bash -c ": </dev/udp/$1.svc.{{ trimSuffix "." .Values.clusterDomain }}./9" 2>&1; }
                     {

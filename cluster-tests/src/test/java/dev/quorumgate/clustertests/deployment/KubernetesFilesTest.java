@@ -276,7 +276,8 @@ class KubernetesFilesTest {
     static Stream<List<String>> chartOptions() throws IOException {
         List<List<String>> optionSets = new ArrayList<>(List.of(
                 List.of("--set=replicaCount=1,liveness.probe.terminationGracePeriodSeconds=null"),
-                List.of("--set=replicaCount=5,founded=true"),
+                List.of("--set=replicaCount=5"),
+                List.of("--set=founded=false"), // as --reuse-values passes it on from the chart of 0.6.0
                 List.of("--set=balancer.kind=Deployment,ingress.enabled=true,serviceAccount.create=true")));
         try (Stream<Path> examples = Files.list(Chart.DIRECTORY.resolve("examples"))) {
             examples.sorted().forEach(example -> optionSets.add(List.of("--values=" + example)));

@@ -65,9 +65,8 @@ class ReleaseTest {
                 .contains("image: a.example/quorumgate:98.7.6\n");
         assertThat(runShell(0, template + "--set image.repository=a.example/q"))
                 .contains("image: a.example/q:98.7.6\n");
-        assertThat(runShell(0, template + "--set image.tag=0.3.0"))
-                .contains("image: " + IMAGE.replace("98.7.6", "0.3.0") + "\n");
-        assertThat(runShell(0, template + "--set image.tag=0.2.0")).contains("image: quorumgate:0.2.0\n");
+        assertThat(runShell(0, template + "--set image.tag=98.7.5"))
+                .contains("image: " + IMAGE.replace("98.7.6", "98.7.5") + "\n");
         assertThat(runShell(0, template + "--set image.tag=latest")).contains("image: quorumgate:latest\n");
     }
 

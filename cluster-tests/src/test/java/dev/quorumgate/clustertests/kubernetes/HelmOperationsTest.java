@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
 class HelmOperationsTest {
     @Test
     void noPushFailsDuringUpgradeRestartAndScaling(TestRun run) throws Exception {
-        OlderBuild older = OlderBuild.of("c7911ca1");
+        OlderBuild older = OlderBuild.previousRelease();
         Kubernetes cluster = Kubernetes.start(run, 3);
         cluster.run("""
     cd %s
@@ -43,7 +43,7 @@ class HelmOperationsTest {
         jobs.pushDuring(() -> cluster.runGuideSection("Expand the volumes"));
         jobs.pushDuring(() -> cluster.runGuideSection("Scale up"));
         assertThat(cluster.runUnchecked(
-                                "helm upgrade quorumgate docker/helm/quorumgate --reuse-values --set founded=true,replicaCount=1")
+                                "helm upgrade quorumgate docker/helm/quorumgate --reuse-values --set replicaCount=1")
                         .output())
                 .contains("quorumgate-1 is still a member");
         jobs.pushDuring(() -> {

@@ -42,9 +42,8 @@ class InstallationTest {
         cluster.run(secret.formatted(tls, "quorumgate-tls", "old"));
         cluster.run(secret.formatted(tls, "quorumgate-cluster-tls", "node"));
 
-        assertThat(cluster.run(
-                        "helm install quorumgate docker/helm/quorumgate --set founded=true,service.ipDualStack.enabled=true"
-                                + " --values=docker/helm/quorumgate/examples/{tls,node-tls,password}.yaml"))
+        assertThat(cluster.run("helm install quorumgate docker/helm/quorumgate --set service.ipDualStack.enabled=true"
+                        + " --values=docker/helm/quorumgate/examples/{tls,node-tls,password}.yaml"))
                 .contains("no registry has the image");
         cluster.run("kubectl wait --for=jsonpath={.status.replicas}=3 statefulset/quorumgate");
         cluster.run(String.join(" && ", Kubernetes.guideCommands("Install").subList(0, 2)));
