@@ -49,17 +49,6 @@ is_bare_check() {
   done
 }
 
-# The unit of an earlier release does not name the file.
-reads_flags() {
-  local unit
-  for unit in "${DPKG_ROOT:-}"/{etc,usr/lib}/systemd/system/quorumgate.service; do
-    [[ -s $unit ]] || continue
-    grep -qs @/etc/quorumgate/flags "$unit"
-    return
-  done
-  [[ -e $service_flags ]]
-}
-
 # Sets $as_user to a transient unit with the permissions that the service gets at its next start, which a running node may not have yet.
 # Fails without systemd, or if the sandbox hides this program.
 enter_sandbox() {
@@ -84,7 +73,7 @@ enter_sandbox() {
 unit_has_settings() {
   systemctl cat quorumgate 2>/dev/null | sed -e '/^\s*[#;]/d' -e ':a; /\\$/{N; s/\\\n/ /; ba}' |
     grep -E '^\s*(ExecStart\s*=|EnvironmentFile\s*=|Environment\s*=.*(QUORUMGATE|JAVA)_)' |
-    grep -vxE -e 'ExecStart=\S+/quorumgate serve( @/etc/quorumgate/flags)?' -e 'Environment=QUORUMGATE_STORAGE_PATH=/var/lib/quorumgate' \
+    grep -vxE -e 'ExecStart=\S+/quorumgate serve @/etc/quorumgate/flags' -e 'Environment=QUORUMGATE_STORAGE_PATH=/var/lib/quorumgate' \
       -e 'EnvironmentFile=-(/etc/default/quorumgate|/run/quorumgate-takeover/environment)' >/dev/null
 }
 

@@ -136,6 +136,17 @@ class LauncherTest {
     }
 
     @Test
+    void asksJava27ForAtMostTwoCompilerThreads() throws Exception {
+        Files.writeString(parent.resolve("java/bin/java"), JAVA_STUB.replace("17.0.1", "27"));
+
+        for (String profile : List.of("burst", "throughput", "small")) {
+            assertThat(runLauncher(List.of("PRINT_OPTIONS=yes", "QUORUMGATE_PROFILE=" + profile), parent, "serve"))
+                    .contains("-Dquorumgate.profile=" + profile)
+                    .doesNotContainPattern("CICompilerCount=(?!2 )");
+        }
+    }
+
+    @Test
     void enablesC2OnlyForLargeHeapOrOnRequest() throws Exception {
         assertThat(List.of(captureJvmOptions(24, "max", ""), captureJvmOptions(24, Long.toString(1L << 30), "")))
                 .allMatch(options ->
@@ -357,25 +368,11 @@ class LauncherTest {
     }
 
     @Test
-    void configCheckRequiresFlagsFileOnlyIfSystemdUnitDoes() throws Exception {
+    void configCheckRequiresFlagsFileAsSystemdUnitDoes() throws Exception {
         List<String> serviceEnv = writeServiceSettings("");
         Files.delete(parent.resolve("etc/quorumgate/flags"));
-        assertThat(runLauncher(serviceEnv, parent, "--check"))
-                .as("without a unit")
-                .doesNotContain("/flags");
 
-        installUnit("usr/lib", "serve @/etc/quorumgate/flags");
-        assertThat(runLauncher(serviceEnv, parent, "--check")).contains("/flags");
-
-        installUnit("etc", "serve");
-        assertThat(runLauncher(serviceEnv, parent, "--check"))
-                .as("with an earlier unit")
-                .doesNotContain("/flags");
-    }
-
-    private void installUnit(String prefix, String arguments) throws IOException {
-        Path units = Files.createDirectories(parent.resolve(prefix).resolve("systemd/system"));
-        Files.writeString(units.resolve("quorumgate.service"), "ExecStart=quorumgate " + arguments + "\n");
+        assertThat(runLauncher(serviceEnv, parent, "--check")).contains("@" + parent + "/etc/quorumgate/flags");
     }
 
     @Test
