@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
  *
  * <p>Method: run the services of {@code docker/compose.yaml}, including a real HAProxy with the shipped configuration.
  * Clients that never retry push through HAProxy, and a real Prometheus scrapes through it, with the shipped alerts and
- * their real durations. Each node is upgraded from an earlier revision, killed, drained and restarted, and replaced;
+ * their real durations. Each node is upgraded from the previous release, killed, drained and restarted, and replaced;
  * then one node stays down. Finally, each sample in Prometheus is compared with the pushes that were acknowledged when
  * its scrape started.
  */
@@ -59,8 +59,6 @@ class ClusterLifecycleTest {
      */
     private static final Duration DOWNTIME = Duration.ofSeconds(120 + 25);
 
-    private static final String OLDER_REVISION = System.getProperty("older.revision", "c496888");
-
     /** A fault or maintenance operation on one node. The node is running again when the operation returns. */
     private interface Disruption {
         void applyTo(ClusterNode node) throws Exception;
@@ -69,7 +67,7 @@ class ClusterLifecycleTest {
     @Test
     @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void noPushFailsDuringUpgradesCrashesDrainsAndReplacements(TestRun run) throws Exception {
-        MonitoredCluster fixture = MonitoredCluster.start(run, OlderBuild.of(OLDER_REVISION));
+        MonitoredCluster fixture = MonitoredCluster.start(run, OlderBuild.previousRelease());
 
         fixture.disruptEachNode(
                 "upgraded",

@@ -48,7 +48,11 @@ final class DocumentedCluster {
 
     /** Runs the documented steps up to a healthy three-member cluster, without the load balancer. */
     static DocumentedCluster start(Machines machines) throws IOException, InterruptedException {
-        DocumentedCluster cluster = new DocumentedCluster(machines, DebianPackage.ofThisBuild());
+        return start(machines, DebianPackage.ofThisBuild());
+    }
+
+    static DocumentedCluster start(Machines machines, Path debianPackage) throws IOException, InterruptedException {
+        DocumentedCluster cluster = new DocumentedCluster(machines, debianPackage);
         for (String host : HOSTS) {
             cluster.setUpMember(host);
         }

@@ -310,7 +310,7 @@ class SystemdServiceTest {
         machines.runChecked(
                 "host1",
                 "sudo systemctl kill --signal=HUP quorumgate && sudo install -d -o quorumgate /srv/own"
-                        + " && echo '--storage.path=/srv/own --web.listen-address=:443 # new' | sudo tee -a /etc/quorumgate/flags");
+                        + " && printf '%s\\n' --storage.path=/srv/own '--web.listen-address=:443 # new' | sudo tee -a /etc/quorumgate/flags");
         assertThat(machines.runChecked("host1", "! { " + change + "; }"))
                 .contains("PrivateUsers=no", "ReadWritePaths=", "would start empty")
                 .doesNotContain("warning: data", "warning: --web", "passed");
@@ -464,28 +464,10 @@ class SystemdServiceTest {
     @Test
     void upgradesClusterFromPreviousDebianPackageUnderLoad(TestRun run) throws Exception {
         Machines machines = Machines.create(run);
-        Path oldPackage = DebianPackage.ofRevision("86159b39");
-        DocumentedCluster cluster = new DocumentedCluster(machines, DebianPackage.ofThisBuild());
-        for (String host : HOSTS) {
-            machines.upload(oldPackage, host);
-            // These steps come from the previous release's manual.
-            machines.runChecked(host, """
-                    set -e
-                    sudo apt install ./%s
-                    sudo systemctl stop quorumgate && sudo find /var/lib/quorumgate -mindepth 1 -delete""".formatted(oldPackage.getFileName()));
-            machines.restartLogCapture(host);
-            machines.runChecked(host, """
-                    set -e
-                    sudo install -D -o quorumgate -m 600 -t /etc/quorumgate/tls ca.crt tls.crt tls.key
-                    sudo install -o quorumgate -m 600 -t /etc/quorumgate web.yml
-                    sudo tee -a /etc/default/quorumgate <<END
-                    QUORUMGATE_CLUSTER_TLS_DIR=/etc/quorumgate/tls
-                    QUORUMGATE_CLUSTER_INITIAL_MEMBERS=host1,host2,host3
-                    QUORUMGATE_WEB_CONFIG_FILE=/etc/quorumgate/web.yml
-                    END
-                    sudo systemctl start --no-block quorumgate""");
-        }
-        machines.runChecked(OPERATOR, "quorumgate health --wait 60s");
+        Path oldPackage = DebianPackage.ofPreviousRelease();
+        DocumentedCluster cluster = DocumentedCluster.start(machines, oldPackage);
+        machines.runChecked(OPERATOR, "rm " + oldPackage.getFileName());
+        machines.upload(DebianPackage.ofThisBuild(), OPERATOR);
         cluster.setUpBalancer(BALANCER);
         Scenario scenario = Scenario.startBehindBalancer(run, machines);
         PushLoad load = scenario.startLoad(machines.pushClient(GATEWAY));
@@ -507,7 +489,7 @@ class SystemdServiceTest {
         scenario.stopAndVerify();
         assertThat(machines.runChecked("host2", "sudo quorumgate serve --check=config && sudo quorumgate status"))
                 .contains(Build.version())
-                .doesNotContain("0.2.0");
+                .doesNotContain(oldPackage.getFileName().toString().split("_", -1)[1]);
         machines.runChecked(
                 OPERATOR, "sudo apt install --reinstall ./quorumgate_*.deb && ! systemctl is-active quorumgate");
     }

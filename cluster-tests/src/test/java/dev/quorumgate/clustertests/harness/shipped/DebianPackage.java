@@ -21,8 +21,8 @@ public final class DebianPackage {
         return buildIfStale(Build.root());
     }
 
-    public static Path ofRevision(String revision) throws IOException, InterruptedException {
-        return buildIfStale(OlderBuild.of(revision).checkout());
+    public static Path ofPreviousRelease() throws IOException, InterruptedException {
+        return buildIfStale(OlderBuild.previousRelease().checkout());
     }
 
     private static synchronized Path buildIfStale(Path checkout) throws IOException, InterruptedException {

@@ -130,12 +130,11 @@ public final class Machines {
             writeHostsFile(host);
             Shell.runChecked(
                     buildCommandAs("alice", host, "echo export QUORUMGATE_TIMEOUT=" + Cli.TIMEOUT + " > .exports"));
-            restartLogCapture(host);
+            captureLog(host);
         }
     }
 
-    /** Starts a new capture of a machine's journal, so that {@link #logs} omits earlier lines. */
-    public void restartLogCapture(String host) throws IOException {
+    private void captureLog(String host) throws IOException {
         String follow = "exec journalctl -f -n 0 -o cat -u quorumgate -u keepalived";
         journals.put(
                 host, startProcess(host, buildCommandAs("root", host, follow)).log());
