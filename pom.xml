@@ -74,6 +74,7 @@
     <jazzer.version>0.30.0</jazzer.version>
 
     <error-prone.version>2.42.0</error-prone.version>
+    <error-prone.warnings>-XepDisableWarningsInGeneratedCode</error-prone.warnings>
     <!-- What gRPC asks for; annotations only, so it need not be the compiler plugin's version. -->
     <error-prone-annotations.version>2.53.0</error-prone-annotations.version>
     <!-- 0.14 needs a flag that the compiler of JDK 17.0.15 lacks. -->
@@ -368,7 +369,7 @@
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/jte/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
+              <arg>-Xplugin:ErrorProne ${error-prone.warnings} -XepExcludedPaths:.*/generated-sources/jte/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>
@@ -553,6 +554,20 @@
       </activation>
       <properties>
         <test.jvm.args>${test.locale} -Xshare:auto</test.jvm.args>
+      </properties>
+    </profile>
+    <profile>
+      <!-- The checks use internals of the compiler. No formatter supports those of this JDK yet, and no Error Prone supports both
+           them and JDK 17. Its warnings differ between versions, so only its errors count here. -->
+      <id>checks-on-jdk-27</id>
+      <activation>
+        <jdk>[27,)</jdk>
+      </activation>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+        <error-prone.version>2.54.0</error-prone.version>
+        <error-prone.warnings>-XepDisableAllWarnings</error-prone.warnings>
+        <nullaway.version>0.14.4</nullaway.version>
       </properties>
     </profile>
     <profile>
