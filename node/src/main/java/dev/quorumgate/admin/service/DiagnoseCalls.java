@@ -41,7 +41,7 @@ final class DiagnoseCalls {
     /**
      * The authentication settings of the cluster's members, by member name.
      *
-     * @param unknownMembers the members that do not respond, or whose version does not report these settings
+     * @param unknownMembers the members that do not respond
      */
     record MemberAuthConfigs(Map<String, AuthenticationConfig> byMember, List<String> unknownMembers) {
         static final MemberAuthConfigs EMPTY = new MemberAuthConfigs(Map.of(), List.of());

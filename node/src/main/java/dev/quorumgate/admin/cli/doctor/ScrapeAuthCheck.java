@@ -31,12 +31,12 @@ record ScrapeAuthCheck(boolean usesTls, Set<String> users, Rules rules) {
 
     /** Creates the check from the nodes' diagnostics. Also fetches the rules if they have an access section. */
     static ScrapeAuthCheck fromDiagnostics(Endpoints endpoints, List<DiagnoseReply> replies, Findings findings) {
-        if (replies.stream().noneMatch(DiagnoseReply::hasLogins)) {
+        if (replies.isEmpty()) {
             findings.addWarning(
                     CHECK,
                     "file",
                     "the scrape jobs' credentials were not checked, because no node has reported its users",
-                    "run 'doctor' again when a node of this version responds");
+                    "run 'doctor' again when a node responds");
             return UNRESTRICTED;
         }
         return new ScrapeAuthCheck(

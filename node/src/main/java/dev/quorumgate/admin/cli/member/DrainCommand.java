@@ -114,15 +114,10 @@ public final class DrainCommand extends OnlineCommand {
                 lastResponseNanos = System.nanoTime();
                 lastFailure = Optional.empty();
                 wasDrained &= reply.getWasDrained(); // later calls always find the node drained
-                if (reply.getStop() == Stop.STOP_UNSPECIFIED) {
-                    throw new CliException(
-                            ExitCode.FAILED,
-                            name
-                                    + " is drained, but its version does not report whether it may be stopped; see: quorumgate status");
-                }
                 if (reply.getStop() == Stop.COSTS_MAJORITY) {
                     graceStartNanos = System.nanoTime();
-                } else if (reply.getStop() != Stop.COSTS_NOTHING || !isInGracePeriod) {
+                } else if (reply.getStop() == Stop.SAFE
+                        || (reply.getStop() == Stop.COSTS_NOTHING && !isInGracePeriod)) {
                     printMessage(name + " may be stopped now");
                     return reply.toBuilder().setWasDrained(wasDrained).build();
                 }
