@@ -1,5 +1,6 @@
 package dev.quorumgate.config;
 
+import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.common.text.UnicodeText;
 import dev.quorumgate.common.text.ValidationErrors;
 import java.io.IOException;
@@ -56,7 +57,8 @@ final class ArgumentFiles {
         } catch (NoSuchFileException e) {
             errors.add(argument + ": the flags file does not exist");
         } catch (IOException | InvalidPathException e) {
-            errors.add(argument + ": cannot read the flags file: " + e);
+            String reason = e instanceof IOException failure ? FileFailure.describe(failure) : e.getMessage();
+            errors.add(argument + ": cannot read the flags file: " + reason);
         }
         return List.of();
     }

@@ -1,5 +1,6 @@
 package dev.quorumgate.config;
 
+import com.google.common.base.CharMatcher;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -27,6 +28,10 @@ final class FlagsLine {
     private static final Pattern UNCLOSED_QUOTE = Pattern.compile("--[\\w.-]+=(\"[^\"]*|'[^']*)");
     private static final Pattern EMBEDDED_FLAG_OR_COMMENT = Pattern.compile("\\h(?:[#@]|\\p{Pd}{1,2}[a-zA-Z])");
 
+    /** Lines pasted from a shell script end with a continuation backslash. */
+    private static final CharMatcher SPACE_OR_BACKSLASH =
+            CharMatcher.whitespace().or(CharMatcher.is('\\'));
+
     private FlagsLine() {}
 
     static List<String> split(String line) {
@@ -35,7 +40,7 @@ final class FlagsLine {
         Matcher valueEnd = VALUE_END.matcher(line);
         int offset = 0;
         while (offset < line.length() && line.charAt(offset) != '#') {
-            if (isSpaceOrBackslash(line.charAt(offset))) {
+            if (SPACE_OR_BACKSLASH.matches(line.charAt(offset))) {
                 offset++;
             } else if (quoted.region(offset, line.length()).lookingAt()) {
                 arguments.add(quoted.group(1) == null ? quoted.group(3) : quoted.group(1) + "=" + quoted.group(3));
@@ -59,20 +64,8 @@ final class FlagsLine {
     }
 
     private static String parseUnquotedArgument(String text) {
-        int end = text.length();
-        while (end > 0 && isSpaceOrBackslash(text.charAt(end - 1))) {
-            end--;
-        }
-        String argument = text.substring(0, end);
+        String argument = SPACE_OR_BACKSLASH.trimTrailingFrom(text);
         Matcher name = NAME.matcher(argument);
         return name.lookingAt() ? name.group(1) + "=" + argument.substring(name.end()) : argument;
-    }
-
-    /**
-     * Returns whether the character is whitespace or a backslash. Lines pasted from a shell script end with a
-     * continuation backslash.
-     */
-    private static boolean isSpaceOrBackslash(char c) {
-        return c == '\\' || Character.isWhitespace(c) || Character.isSpaceChar(c);
     }
 }

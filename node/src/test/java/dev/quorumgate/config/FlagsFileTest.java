@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -100,6 +101,18 @@ class FlagsFileTest {
                 .hasMessageContaining("line 1: the closing quote is missing");
         assertThatThrownBy(() -> readFlagsFile("--storage.path=/x -web.config.file web.yml"))
                 .hasMessageContaining("follows another flag");
+    }
+
+    @Test
+    void readsUtf16OnlyWithByteOrderMark() throws Exception {
+        Path file =
+                Files.writeString(directory.resolve("flags"), "\uFEFF--storage.path=/x\r\n", StandardCharsets.UTF_16LE);
+        assertThat(NodeConfigReader.read(List.of("@" + file), Map.of()).storage())
+                .isEqualTo(Path.of("/x"));
+
+        Files.writeString(file, "--storage.path=/x\r\n", StandardCharsets.UTF_16LE);
+        assertThatThrownBy(() -> NodeConfigReader.read(List.of("@" + file), Map.of()))
+                .hasMessageContaining("cannot read the flags file: it looks like UTF-16 without a byte order mark");
     }
 
     private NodeConfig readFlagsFile(String content) throws IOException, InvalidConfigException {

@@ -86,6 +86,14 @@ public record ExportingProcess(
     public ExportingProcess withSiblingTrait() {
         Set<Trait> newTraits = EnumSet.of(Trait.SIBLING);
         newTraits.addAll(traits);
+        return with(newTraits, warnings);
+    }
+
+    public ExportingProcess withWarnings(List<Warning> addedWarnings) {
+        return with(traits, Warning.mergeByKind(warnings, addedWarnings));
+    }
+
+    private ExportingProcess with(Set<Trait> newTraits, List<Warning> newWarnings) {
         return new ExportingProcess(
                 keys,
                 resourceHash,
@@ -97,21 +105,6 @@ public record ExportingProcess(
                 startNanos,
                 timeNanos,
                 newTraits,
-                warnings);
-    }
-
-    public ExportingProcess withWarnings(List<Warning> addedWarnings) {
-        return new ExportingProcess(
-                keys,
-                resourceHash,
-                attributeHashes,
-                nameHash,
-                host,
-                parentPidHash,
-                contentHash,
-                startNanos,
-                timeNanos,
-                traits,
-                Warning.mergeByKind(warnings, addedWarnings));
+                newWarnings);
     }
 }
