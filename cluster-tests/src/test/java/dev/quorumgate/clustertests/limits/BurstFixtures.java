@@ -28,6 +28,7 @@ final class BurstFixtures {
 
     /** Returns a builder for nodes that start through the launcher script with default flags, as in the README. */
     static TestCluster.Builder clusterBuilder(TestRun run, int nodes) {
+        Build.publishNodeJar(); // or the launcher would build within the memory limit
         return run.cluster()
                 .nodes(nodes)
                 .program(temporary ->
