@@ -12,6 +12,7 @@ import dev.quorumgate.metrics.parse.openmetrics.OpenMetricsParser;
 import dev.quorumgate.metrics.parse.protobuf.ProtobufParser;
 import dev.quorumgate.metrics.parse.text.ErrorHints;
 import dev.quorumgate.metrics.parse.text.TextParser;
+import dev.quorumgate.metrics.parse.text.TextScanner;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -152,7 +153,8 @@ public final class PushBody {
     private PushBody toUtf8() throws MalformedPushException {
         // The bytes FE and FF form the byte order mark of UTF-16, and never occur in UTF-8.
         if (length < 2 || ((bytes[0] & bytes[1] & 0xFE) != 0xFE && bytes[0] != 0 && bytes[1] != 0)) {
-            return this;
+            int start = TextScanner.bomLength(bytes, 0, length); // error messages must not quote the mark
+            return start == 0 ? this : of(Arrays.copyOfRange(bytes, start, length));
         }
         try {
             return of(UnicodeText.decode(Arrays.copyOf(bytes, length)).getBytes(StandardCharsets.UTF_8));

@@ -110,6 +110,15 @@ class PushBodyTest {
                 .containsExactly("counter m_total{} 1");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void errorOmitsByteOrderMark(String charset) {
+        byte[] body = "\uFEFFa,b\r\n".getBytes(Charset.forName(charset));
+
+        assertThatThrownBy(() -> decode(body, "").parse("", NameRules.LEGACY))
+                .hasMessageContaining("line 1, column 2: a,b");
+    }
+
     @Test
     void rejectsPartlyUtf16Text() {
         byte[] body = "\uFEFFm 1\n\uD800".getBytes(StandardCharsets.UTF_16LE);

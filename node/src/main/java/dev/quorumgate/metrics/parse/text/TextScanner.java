@@ -41,6 +41,11 @@ public final class TextScanner {
         this.end = length;
     }
 
+    /** Returns the length of the UTF-8 byte order mark at the start of a range, or 0 if there is none. */
+    public static int bomLength(byte[] bytes, int from, int to) {
+        return Arrays.equals(bytes, from, Math.min(from + BOM.length, to), BOM, 0, BOM.length) ? BOM.length : 0;
+    }
+
     ParserMemory memory() {
         return memory;
     }
@@ -62,11 +67,7 @@ public final class TextScanner {
         while (contentEnd > position && isTrailingWhitespace(body[contentEnd - 1])) {
             contentEnd--;
         }
-        // Any line may have a byte order mark, because Windows files may have been concatenated.
-        if (contentEnd - position >= BOM.length
-                && Arrays.equals(body, position, position + BOM.length, BOM, 0, BOM.length)) {
-            position += BOM.length;
-        }
+        position += bomLength(body, position, contentEnd); // Windows files may have been concatenated
         while (position < contentEnd && isSpaceOrTab(body[position])) {
             position++;
         }
