@@ -1,5 +1,7 @@
 package dev.quorumgate.metrics.format;
 
+import static com.google.common.base.Utf8.isWellFormed;
+
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -12,14 +14,8 @@ public final class Utf8 {
 
     /** Decodes a byte range, or returns null if it is not valid UTF-8. */
     public static @Nullable String decode(byte[] bytes, int from, int to) {
-        for (int offset = from; offset < to; ) {
-            int codePoint = codePointAt(bytes, offset, to);
-            if (codePoint < 0) {
-                return null;
-            }
-            offset += encodedLength(codePoint);
-        }
-        return new String(bytes, from, to - from, StandardCharsets.UTF_8);
+        boolean isValid = isWellFormed(bytes, from, to - from);
+        return isValid ? new String(bytes, from, to - from, StandardCharsets.UTF_8) : null;
     }
 
     /** Replaces each malformed byte in a range with a question mark, which keeps the length. */
@@ -35,39 +31,15 @@ public final class Utf8 {
 
     /** Returns the code point at an offset, or -1 if its encoding is malformed or extends beyond {@code to}. */
     static int codePointAt(byte[] bytes, int offset, int to) {
-        int leadByte = bytes[offset];
-        if (leadByte >= 0) {
-            return leadByte;
+        if (bytes[offset] >= 0) {
+            return bytes[offset];
         }
-        int bits;
-        int continuationBytes;
-        int codePointMin;
-        if ((leadByte & 0xE0) == 0xC0) {
-            bits = leadByte & 0x1F;
-            continuationBytes = 1;
-            codePointMin = 0x80;
-        } else if ((leadByte & 0xF0) == 0xE0) {
-            bits = leadByte & 0x0F;
-            continuationBytes = 2;
-            codePointMin = 0x800;
-        } else if ((leadByte & 0xF8) == 0xF0) {
-            bits = leadByte & 0x07;
-            continuationBytes = 3;
-            codePointMin = 0x10000;
-        } else {
-            return -1;
-        }
-        if (continuationBytes >= to - offset) {
-            return -1;
-        }
-        for (int i = 1; i <= continuationBytes; i++) {
-            if ((bytes[offset + i] & 0xC0) != 0x80) {
-                return -1;
+        for (int length = 2; length <= Math.min(4, to - offset); length++) {
+            if (isWellFormed(bytes, offset, length)) {
+                return new String(bytes, offset, length, StandardCharsets.UTF_8).codePointAt(0);
             }
-            bits = (bits << 6) | (bytes[offset + i] & 0x3F);
         }
-        boolean surrogate = bits >= Character.MIN_SURROGATE && bits <= Character.MAX_SURROGATE;
-        return bits < codePointMin || bits > Character.MAX_CODE_POINT || surrogate ? -1 : bits;
+        return -1;
     }
 
     /** Returns the number of bytes in a code point's UTF-8 encoding. */
