@@ -370,6 +370,8 @@ class AdminServiceTest {
         long barrier = peer.mark(
                         MarkRequest.newBuilder().setClusterId(clusterId()).build())
                 .getIndex();
+        // If another cluster addressed this member, the node would reject all further writes.
+        Function<String, String> recipient = id -> id.equals(clusterId()) ? "n1" : "n2";
         List<Function<String, ?>> calls = List.of(
                 id -> peer.digests(DigestsRequest.newBuilder()
                                 .setClusterId(id)
@@ -379,9 +381,14 @@ class AdminServiceTest {
                 id -> peer.propose(ProposeRequest.newBuilder().setClusterId(id).build()),
                 id -> peer.readIndex(
                         ReadIndexRequest.newBuilder().setClusterId(id).build()),
-                id -> peer.currentTerm(
-                        CurrentTermRequest.newBuilder().setClusterId(id).build()),
-                id -> peer.report(ReportRequest.newBuilder().setClusterId(id).build()),
+                id -> peer.currentTerm(CurrentTermRequest.newBuilder()
+                        .setClusterId(id)
+                        .setPeerId(recipient.apply(id))
+                        .build()),
+                id -> peer.report(ReportRequest.newBuilder()
+                        .setClusterId(id)
+                        .setPeerId(recipient.apply(id))
+                        .build()),
                 id -> peer.mark(MarkRequest.newBuilder().setClusterId(id).build()),
                 id -> peer.isMember(IsMemberRequest.newBuilder()
                         .setClusterId(id)

@@ -25,10 +25,10 @@ record LeaderTerm(long term, long sinceNanos, TableQuota inheritedQuota) {
 
     /**
      * Returns the member's latest status report of this term. The report remains valid while the member is down,
-     * because the member will return.
+     * because the member will return. An outdated member exits at its first entry, and its report lacks the limits.
      */
     Optional<NodeReport> reportOf(MemberStatus member) {
-        return member.reportRequestedSince(sinceNanos);
+        return member.reportRequestedSince(sinceNanos).filter(report -> !report.isOutdated());
     }
 
     boolean hasRecentReport(MemberStatus member) {

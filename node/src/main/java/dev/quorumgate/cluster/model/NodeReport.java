@@ -3,6 +3,7 @@ package dev.quorumgate.cluster.model;
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.admin.NodeReport.StopState;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
@@ -175,6 +176,11 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     /** Returns the highest Raft log format that the node can read. */
     public int logFormatMax() {
         return message.getLogFormatMax();
+    }
+
+    /** Returns whether the node is too old to read any log entry that this version writes. */
+    public boolean isOutdated() {
+        return logFormatMax() < LogFormat.OLDEST_WRITTEN;
     }
 
     /** Returns the size of the largest log entry that the node can store. */

@@ -35,7 +35,7 @@ public final class PeerVersionCheck {
     /** Returns why this node must not run beside the members that sent these reports, or empty if it may. */
     public static Optional<String> findProblem(Collection<NodeReport> reports) {
         List<String> outdated = reports.stream()
-                .filter(report -> report.logFormatMax() < LogFormat.OLDEST_WRITTEN)
+                .filter(NodeReport::isOutdated)
                 .map(report -> "'" + report.self().name() + "' runs version "
                         + report.message().getVersion())
                 .toList();

@@ -148,6 +148,19 @@ class LeaderControlLoopTest {
         assertThat(admission.entryRejectionReason(101).orElseThrow()).contains("node n3 can store 100");
     }
 
+    /** Version 0.1.0 reports neither size. Limits of zero would evict the trash, and reject every push. */
+    @Test
+    void ignoresLimitsOfOutdatedMember() {
+        peers.recordedFormat = LogFormat.OLDEST_WRITTEN;
+        peers.quota = quotaForHeap(HEAP);
+
+        runRounds(10, n2, n3.logFormatMax(3).heapBytes(0).entryBytesMax(0), n4);
+
+        assertThat(admission.hasEntryLimits()).isTrue();
+        assertThat(admission.tableQuota()).isEqualTo(quotaForHeap(HEAP));
+        assertThat(admission.entryRejectionReason(ENTRY_BYTES)).isEmpty();
+    }
+
     @Test
     void dropsLimitsOfRemovedMember() {
         runRounds(
