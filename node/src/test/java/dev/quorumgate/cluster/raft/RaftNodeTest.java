@@ -63,6 +63,7 @@ class RaftNodeTest {
 
     private final List<String> faults = new CopyOnWriteArrayList<>();
     private volatile Optional<String> noSpace = Optional.empty();
+    private volatile boolean hasMemberLimits = true;
     private RaftNode node;
     private Instant now = Instant.ofEpochSecond(1_000_000);
 
@@ -87,6 +88,21 @@ class RaftNodeTest {
         assertThat(status().role()).isEqualTo(RaftStatus.Role.LEADER);
         assertThat(node.confirmLeadership().get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                 .isTrue();
+    }
+
+    /** The first entry would stop a member that is too old for it. */
+    @Test
+    void appendsFirstEntryOnlyAfterMembersHaveReported() throws Exception {
+        hasMemberLimits = false;
+        CompletableFuture<Outcome> push = node.commandLog().append(TestPushes.put(TestPushes.key("a")));
+
+        assertThat(node.appendBarrier()).isCompletedExceptionally();
+        await().during(Duration.ofMillis(300)).until(() -> !push.isDone());
+
+        hasMemberLimits = true;
+        assertThat(push.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
+        hasMemberLimits = false;
+        assertThat(node.appendBarrier().get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isPositive();
     }
 
     @Test
@@ -416,6 +432,11 @@ class RaftNodeTest {
                     @Override
                     public Optional<String> pushRejectionReason() {
                         return noSpace;
+                    }
+
+                    @Override
+                    public boolean hasEntryLimits() {
+                        return hasMemberLimits;
                     }
                 },
                 unloaded -> {},

@@ -7,7 +7,6 @@ import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.cluster.raft.base.WriteAdmission;
 import dev.quorumgate.cluster.raft.ratis.RatisDivision;
 import dev.quorumgate.common.concurrent.PauseDetector;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.Proposal;
 import java.io.IOException;
@@ -70,12 +69,12 @@ public final class AppendPreconditions {
             admission.requestMemberLimits(); // the regular poll, once per second, is too late for the first pushes
         }
         hasRequestedReports = !areLimitsKnown;
-        int format = Math.max(CommandCodec.formatOf(batch.entry()), LogFormat.OLDEST_WRITTEN);
-        if (!areLimitsKnown && (format > commonFormat.recordedFormat() || bytes > RaftSettings.entryBytesMax(0))) {
+        boolean isReadableByAll = commonFormat.isKnown() && CommandCodec.formatOf(batch.entry()) <= commonFormat.get();
+        if (!areLimitsKnown && !(isReadableByAll && bytes <= RaftSettings.entryBytesMax(0))) {
             return Optional.of(new ProposeResult.NotAppended(
                     "the leader does not know yet whether the other members can store it"));
         }
-        if (format > commonFormat.get()) {
+        if (!isReadableByAll) {
             return Optional.of(
                     new ProposeResult.Unreadable(
                             "a member runs an earlier version, which cannot read it, or does not respond; 'quorumgate status' shows which"));

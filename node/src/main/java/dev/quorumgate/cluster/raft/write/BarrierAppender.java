@@ -3,6 +3,7 @@ package dev.quorumgate.cluster.raft.write;
 import com.google.protobuf.ByteString;
 import dev.quorumgate.cluster.model.NodeException;
 import dev.quorumgate.cluster.model.NotLeaderException;
+import dev.quorumgate.cluster.raft.apply.ClusterLogFormat;
 import dev.quorumgate.cluster.raft.ratis.RatisDivision;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.storage.codec.CommandCodec;
@@ -20,10 +21,12 @@ public final class BarrierAppender {
     private static final byte[] BARRIER_ENTRY = CommandCodec.encode(List.of());
 
     private final RatisDivision division;
+    private final ClusterLogFormat format;
     private final ByteString clientId = Proposal.newClientId();
 
-    public BarrierAppender(RatisDivision division) {
+    public BarrierAppender(RatisDivision division, ClusterLogFormat format) {
         this.division = division;
+        this.format = format;
     }
 
     /**
@@ -33,8 +36,9 @@ public final class BarrierAppender {
      *     or with {@link NodeException} if the outcome is unknown
      */
     public CompletableFuture<Long> append() {
-        if (!division.isReadyLeader()) {
-            return CompletableFuture.failedFuture(new NotLeaderException("this node is not the leader"));
+        if (!division.isReadyLeader() || !format.isKnown()) {
+            return CompletableFuture.failedFuture(
+                    new NotLeaderException("this node is not the leader, or was just elected"));
         }
         return division.append(new Proposal(new Proposal.Id(clientId, CallId.getAndIncrement()), BARRIER_ENTRY))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
