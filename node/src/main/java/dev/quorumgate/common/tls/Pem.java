@@ -36,13 +36,13 @@ public final class Pem {
     private record Block(String type, String body) {
         byte[] decodeBody() throws InvalidPemException {
             if (body.contains("ENCRYPTED") || type.startsWith("ENCRYPTED")) {
-                throw new InvalidPemException("the key is encrypted, and a node cannot ask for its passphrase; "
+                throw new InvalidPemException("contains an encrypted key, and a node cannot ask for its passphrase; "
                         + "'openssl pkey -in old.key -out new.key' writes it without one");
             }
             try {
                 return Base64.getMimeDecoder().decode(body);
             } catch (IllegalArgumentException e) {
-                throw new InvalidPemException("the base64 of one of its blocks is damaged", e);
+                throw new InvalidPemException("contains a block with damaged base64", e);
             }
         }
     }
@@ -105,7 +105,7 @@ public final class Pem {
             return (X509Certificate)
                     CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(der));
         } catch (CertificateException e) {
-            throw new InvalidPemException("its certificate number " + number + " is invalid", e);
+            throw new InvalidPemException("contains an invalid certificate, number " + number, e);
         }
     }
 
@@ -115,7 +115,7 @@ public final class Pem {
             case "RSA PRIVATE KEY", "EC PRIVATE KEY" -> TraditionalKeys.toPkcs8(type, der);
             default ->
                 throw new InvalidPemException(
-                        "a key of its type cannot be used for TLS; expected PRIVATE KEY, RSA PRIVATE KEY or "
+                        "contains a type of key that cannot be used for TLS; expected PRIVATE KEY, RSA PRIVATE KEY or "
                                 + "EC PRIVATE KEY");
         };
     }
@@ -131,12 +131,12 @@ public final class Pem {
                 if (type.startsWith("EC")
                         && !(key.getPrivateKeyAlgorithm().getParameters() instanceof ASN1ObjectIdentifier)) {
                     throw new InvalidPemException(
-                            "its EC PRIVATE KEY does not name its curve; "
+                            "contains an EC PRIVATE KEY that does not name its curve; "
                                     + "'openssl ec -param_enc named_curve -in old.key -out new.key' writes it in a form that does");
                 }
                 return key.getEncoded();
             } catch (IOException e) {
-                throw new InvalidPemException("its " + type + " is damaged", e);
+                throw new InvalidPemException("contains a damaged " + type, e);
             }
         }
     }
@@ -148,7 +148,7 @@ public final class Pem {
                 return key.get();
             }
         }
-        throw new InvalidPemException("its private key is invalid; it must be one of " + KEY_ALGORITHMS);
+        throw new InvalidPemException("contains an invalid private key; it must be one of " + KEY_ALGORITHMS);
     }
 
     private static Optional<PrivateKey> tryDecodeKey(String algorithm, byte[] pkcs8) {

@@ -42,7 +42,7 @@ class PemTest {
             String truncated = begin + Base64.getEncoder().encodeToString(Arrays.copyOf(der, length)) + end;
             assertThatThrownBy(() -> Pem.parsePrivateKey(truncated))
                     .isInstanceOf(InvalidPemException.class)
-                    .hasMessage("its " + type + " is damaged");
+                    .hasMessage("contains a damaged " + type);
         }
     }
 
