@@ -102,7 +102,7 @@ class OutdatedMemberTest {
                 .asString()
                 .contains(
                         "cannot run beside a member older than 0.6.0, but 'n2' runs version 0.5.0",
-                        "Upgrade all members to 0.6.0 first, or stop all members");
+                        "upgrade all members to 0.6.0 first, or stop every older member");
     }
 
     private String initialMembersFlag() {

@@ -44,7 +44,8 @@ public final class PeerVersionCheck {
         }
         String oldest = LogFormat.OLDEST_PEER_VERSION;
         return Optional.of("this version cannot run beside a member older than " + oldest + ", but "
-                + String.join(" and ", outdated) + ". Upgrade all members to " + oldest
-                + " first, or stop all members before you start any with this version");
+                + String.join(" and ", outdated)
+                + ". Either start this node with its old version and upgrade all members to " + oldest
+                + " first, or stop every older member and start it only with this version");
     }
 }
