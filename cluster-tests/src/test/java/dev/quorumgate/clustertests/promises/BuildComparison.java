@@ -70,12 +70,12 @@ final class BuildComparison {
     }
 
     private void checkCompatibility(ComparisonStep step, List<ComparisonStep> previousSteps) {
-        if (step.breaksCompatibility()) {
+        if (step.breaksCompatibility() && !IntendedChange.explains(step)) {
             incompatibilities.add(step
                     + previousSteps.stream()
                             .map(each -> "\n  after " + each.action())
                             .collect(Collectors.joining()));
-        } else if (step.older().isAccepted()) {
+        } else if (step.older().isAccepted() && !step.breaksCompatibility()) {
             acceptedCounts.merge(step.action().kind(), 1, Integer::sum);
         }
     }

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Goal: this build is backward compatible with the previous release. It accepts every request that the release
- * accepted, stores the same series, and removes no JSON field, command, flag or metric.
+ * accepted, stores the same series, and removes no JSON field, command, flag or metric. {@link IntendedChange} lists
+ * the exceptions.
  *
  * <p>Method: a node of each build receives the same random actions. {@code -Dpromises.seed=7} selects a different seed.
  */
