@@ -4,7 +4,6 @@ import dev.quorumgate.proto.backup.End;
 import dev.quorumgate.proto.backup.Frame;
 import dev.quorumgate.proto.backup.Header;
 import dev.quorumgate.proto.backup.Records;
-import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,7 +37,7 @@ public final class BackupReader implements Closeable {
      * @throws CorruptBackupException if the file is not a backup, or has a newer format
      */
     public static BackupReader open(InputStream in) throws IOException {
-        FrameReader frames = new FrameReader(new BufferedInputStream(in, BackupFormat.FRAME_BYTES));
+        FrameReader frames = new FrameReader(in);
         try {
             frames.readMagic();
             Frame firstFrame = frames.readFrame();

@@ -2,27 +2,28 @@ package dev.quorumgate.storage.backup;
 
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.proto.backup.Frame;
+import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
-/**
- * Reads the length-prefixed frames of a backup file sequentially, and verifies each frame's checksum.
- *
- * <p>A failed allocation for a frame is reported as corruption.
- */
+/** Reads the length-prefixed frames of a backup file sequentially, and verifies each frame's checksum. */
 final class FrameReader implements Closeable {
-    private final InputStream in;
+    /** The maximum size of a protobuf field's tag and length. */
+    private static final int FIELD_PREFIX_BYTES = 10;
+
+    private final BufferedInputStream in;
     private final Hasher hasher = Hashing.sha256().newHasher();
     private long position;
     private long frameStart;
 
     FrameReader(InputStream in) {
-        this.in = in;
+        this.in = new BufferedInputStream(in, BackupFormat.FRAME_BYTES);
     }
 
     /** Returns the number of bytes read so far. */
@@ -50,7 +51,9 @@ final class FrameReader implements Closeable {
         ByteBuffer header = ByteBuffer.wrap(readFully(BackupFormat.FRAME_HEADER_BYTES));
         int length = header.getInt();
         int checksum = header.getInt();
-        if (length <= 0 || length > BackupFormat.FRAME_BYTES_MAX) {
+        if (length <= 0
+                || length > BackupFormat.FRAME_BYTES_MAX
+                || (length > BackupFormat.FRAME_BYTES && contradictsMessage(length))) {
             throw corruptFrameError("has a wrong length of " + Integer.toUnsignedString(length) + " bytes");
         }
         byte[] message = readFully(length);
@@ -65,6 +68,27 @@ final class FrameReader implements Closeable {
             return frame;
         } catch (InvalidProtocolBufferException e) {
             throw corruptFrameError("cannot be read: " + e.getMessage());
+        }
+    }
+
+    /**
+     * Returns whether the next message has another length than its frame header states. A message consists of one
+     * field, so its first bytes repeat the length. The checksum could reveal a corrupt length only after up to a
+     * gigabyte had been read into memory.
+     */
+    private boolean contradictsMessage(int length) throws IOException {
+        in.mark(FIELD_PREFIX_BYTES);
+        byte[] prefix = in.readNBytes(FIELD_PREFIX_BYTES);
+        in.reset();
+        if (prefix.length < FIELD_PREFIX_BYTES) {
+            return false; // reading the frame reports the truncation
+        }
+        CodedInputStream field = CodedInputStream.newInstance(prefix);
+        try {
+            field.readTag();
+            return field.readRawVarint32() != length - field.getTotalBytesRead();
+        } catch (InvalidProtocolBufferException e) {
+            return true;
         }
     }
 
@@ -86,17 +110,8 @@ final class FrameReader implements Closeable {
         in.close();
     }
 
-    /**
-     * Reads exactly {@code length} bytes. The buffer grows as data arrives, so a corrupt length cannot allocate more
-     * memory than the rest of the file needs.
-     */
     private byte[] readFully(int length) throws IOException {
-        byte[] bytes;
-        try {
-            bytes = in.readNBytes(length);
-        } catch (OutOfMemoryError e) {
-            throw corruptFrameError("has a length of " + length + " bytes, for which there is not enough memory");
-        }
+        byte[] bytes = in.readNBytes(length);
         position += bytes.length;
         if (bytes.length < length) {
             throw new CorruptBackupException("the backup is damaged: it ends at byte " + position

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that reading a backup returns either the written records or an error with the byte offset. Corrupts and
@@ -122,6 +123,31 @@ class BackupFileTest {
         assertThatThrownBy(() -> read(corrupt))
                 .hasMessage("the backup is damaged: the frame at byte " + records
                         + " has a wrong checksum; use another copy of the file");
+    }
+
+    /** The frames are the header, a full frame of records, a partial one, and the end. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3})
+    void rejectsDamagedLengthBeforeReadingTheFrame(int frame) throws IOException {
+        byte[] corrupt = writeBackup(record("a", BackupFormat.FRAME_BYTES), record("b", 1));
+        int offset = 8;
+        for (int i = 0; i < frame; i++) {
+            offset += frameLength(corrupt, offset);
+        }
+        corrupt[offset] ^= 0x20; // adds 512 MiB
+
+        assertThatThrownBy(() -> read(corrupt))
+                .isInstanceOf(CorruptBackupException.class)
+                .hasMessageContaining("the frame at byte " + offset + " has a wrong length");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 100})
+    void reportsTruncationWithinLargeFrame(int remainingBytes) throws IOException {
+        byte[] intact = writeBackup(record("a", BackupFormat.FRAME_BYTES));
+        int length = 8 + frameLength(intact, 8) + BackupFormat.FRAME_HEADER_BYTES + remainingBytes;
+
+        assertThatThrownBy(() -> read(Arrays.copyOf(intact, length))).hasMessageContaining("it ends at byte " + length);
     }
 
     static Stream<Arguments> invalidFiles() throws IOException {
