@@ -9,6 +9,7 @@ import dev.quorumgate.admin.cli.Cli;
 import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.TestNode;
+import dev.quorumgate.cluster.raft.logfile.OfflineRaftStorage;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.TestStateViews;
 import dev.quorumgate.storage.backup.CorruptBackupException;
@@ -79,6 +80,22 @@ class RecoveryTest {
                 .singleElement()
                 .satisfies(voter -> assertThat(voter.name()).isEqualTo("n1"));
         assertThat(plan.hasStartableQuorum()).isTrue();
+    }
+
+    @Test
+    void planUsesReplacementOfInterruptedSnapshotRepair() throws Exception {
+        Path snapshot = OfflineRaftStorage.of(data, CLUSTER.toString())
+                .snapshots()
+                .get(0)
+                .path();
+        Path replacement = Files.move(snapshot, Path.of(snapshot + ".repaired"));
+        Files.createDirectory(snapshot); // half deleted
+
+        RecoveryPlan plan = plan();
+
+        assertThat(plan.bestDirectory().problems()).isEmpty();
+        assertThat(plan.bestDirectory().contents()).isEqualTo(DirectorySummary.Contents.of(finalState));
+        assertThat(replacement).exists();
     }
 
     @Test

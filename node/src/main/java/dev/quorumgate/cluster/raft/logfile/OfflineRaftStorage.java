@@ -61,8 +61,7 @@ public final class OfflineRaftStorage {
 
     /** Returns all snapshots, newest first. */
     public List<SnapshotDirectory> snapshots() throws IOException {
-        Path snapshotRoot = SnapshotRoot.find(groupDirectory);
-        return Files.isDirectory(snapshotRoot) ? SnapshotDirectory.list(snapshotRoot) : List.of();
+        return SnapshotRoot.list(groupDirectory);
     }
 
     /** Returns the cluster membership as of the last applied entry. The log may contain a newer configuration. */

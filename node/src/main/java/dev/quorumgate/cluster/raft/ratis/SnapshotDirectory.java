@@ -28,7 +28,7 @@ public record SnapshotDirectory(Path path, LogPosition position) {
                 snapshotRoot.resolve("snapshot." + term + "_" + index), new LogPosition(term, index));
     }
 
-    /** Returns the snapshots in a directory, newest first. */
+    /** Returns the snapshots in a directory, newest first. For a node's own snapshots, use {@code SnapshotRoot}. */
     public static List<SnapshotDirectory> list(Path snapshotRoot) throws IOException {
         try (Stream<Path> files = Files.list(snapshotRoot)) {
             return files.flatMap(file -> parse(file).stream())
@@ -37,7 +37,8 @@ public record SnapshotDirectory(Path path, LogPosition position) {
         }
     }
 
-    private static Optional<SnapshotDirectory> parse(Path path) {
+    /** Returns the snapshot that a path names, or empty if it has another name. The path need not exist. */
+    public static Optional<SnapshotDirectory> parse(Path path) {
         Matcher name = NAME.matcher(path.getFileName().toString());
         return name.matches()
                 ? Optional.of(new SnapshotDirectory(

@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.raft.snapshot;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.quorumgate.cluster.raft.logfile.SnapshotRoot;
 import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
 import dev.quorumgate.cluster.raft.workaround.BoundedAppenders;
 import dev.quorumgate.cluster.raft.workaround.ConfigurationCopy;
@@ -11,10 +12,8 @@ import dev.quorumgate.storage.rocks.ReadOnlyStore;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -53,9 +52,6 @@ public final class SnapshotStorage implements StateMachineStorage, BoundedAppend
      */
     private static final Duration TRANSFER_GRACE_PERIOD = Duration.ofMinutes(5);
 
-    /** Marks a verified snapshot that replaces a corrupt one, because a rename cannot overwrite a directory. */
-    private static final String REPLACEMENT_SUFFIX = ".repaired";
-
     private @Nullable Path directory;
     private volatile @Nullable IncomingSnapshots incoming;
     private volatile Optional<ConfigurationCopy> configurationCopy = Optional.empty();
@@ -92,16 +88,16 @@ public final class SnapshotStorage implements StateMachineStorage, BoundedAppend
         incoming = new IncomingSnapshots(storage.getStorageDir().getTmpDir().toPath());
         configurationCopy = Optional.of(
                 new ConfigurationCopy(storage.getStorageDir().getRoot().toPath()));
+        SnapshotRoot.restore(groupDirectory());
         Files.createDirectories(directory());
         WorkingCopy.deleteRecursively(stagingDirectory());
-        finishReplacement();
         reload();
     }
 
     /** Rescans the snapshots on disk, at startup and after Ratis has installed a snapshot. */
     public synchronized void reload() throws IOException {
         newestSize = Optional.empty();
-        List<SnapshotDirectory> snapshots = SnapshotDirectory.list(directory());
+        List<SnapshotDirectory> snapshots = SnapshotRoot.list(groupDirectory());
         if (snapshots.isEmpty()) {
             newest = null;
             newestMillis = OptionalLong.empty();
@@ -194,41 +190,16 @@ public final class SnapshotStorage implements StateMachineStorage, BoundedAppend
      */
     void add(TermIndex termIndex, Size size, CheckpointWriter writer) throws IOException {
         saveConfiguration();
-        finishReplacement(); // of an earlier attempt that failed
         Path staging = stagingDirectory();
         WorkingCopy.deleteRecursively(staging);
         writer.writeTo(staging);
         SnapshotDirectory snapshot = directoryOf(termIndex);
         synchronized (this) {
             long oldNewestIndex = newestIndex();
-            if (Files.exists(snapshot.path())) {
-                snapshot.copyOriginTo(staging);
-                Files.move(
-                        staging,
-                        directory().resolve(snapshot.path().getFileName() + REPLACEMENT_SUFFIX),
-                        StandardCopyOption.ATOMIC_MOVE);
-                DurableFile.sync(directory());
-                finishReplacement();
-            } else {
-                Files.move(staging, snapshot.path(), StandardCopyOption.ATOMIC_MOVE);
-            }
-            DurableFile.sync(directory());
+            SnapshotRoot.publish(staging, snapshot);
             setNewestSnapshot(snapshot);
             previousIndex = oldNewestIndex < termIndex.getIndex() ? oldNewestIndex : previousIndex;
             newestSize = Optional.of(size);
-        }
-    }
-
-    /** Moves a complete replacement into the place of its corrupt snapshot. Can be repeated after a crash. */
-    private synchronized void finishReplacement() throws IOException {
-        try (DirectoryStream<Path> replacements = Files.newDirectoryStream(directory(), "*" + REPLACEMENT_SUFFIX)) {
-            for (Path replacement : replacements) {
-                String name = replacement.getFileName().toString();
-                Path corrupt =
-                        replacement.resolveSibling(name.substring(0, name.length() - REPLACEMENT_SUFFIX.length()));
-                WorkingCopy.deleteRecursively(corrupt);
-                Files.move(replacement, corrupt, StandardCopyOption.ATOMIC_MOVE);
-            }
         }
     }
 
@@ -284,7 +255,7 @@ public final class SnapshotStorage implements StateMachineStorage, BoundedAppend
 
     /** Syncs the renames with which Ratis replaced the snapshot root directory. */
     public void syncInstalledSnapshot() throws IOException {
-        DurableFile.sync(directory().resolve(".."));
+        DurableFile.sync(groupDirectory());
     }
 
     @Override
@@ -299,7 +270,7 @@ public final class SnapshotStorage implements StateMachineStorage, BoundedAppend
 
     /** Deletes all snapshots except the newest two and any that are being sent to another member. */
     synchronized void deleteOldSnapshots() throws IOException {
-        List<SnapshotDirectory> snapshots = SnapshotDirectory.list(directory());
+        List<SnapshotDirectory> snapshots = SnapshotRoot.list(groupDirectory());
         lastSentNanos.keySet().removeIf(snapshot -> !isBeingSent(snapshot));
         for (SnapshotDirectory oldSnapshot :
                 snapshots.subList(Math.min(RETAINED_SNAPSHOTS, snapshots.size()), snapshots.size())) {
@@ -325,6 +296,10 @@ public final class SnapshotStorage implements StateMachineStorage, BoundedAppend
             throw new IllegalStateException("used before init");
         }
         return snapshotRoot;
+    }
+
+    private Path groupDirectory() {
+        return Objects.requireNonNull(directory().getParent());
     }
 
     private Path stagingDirectory() {

@@ -3,6 +3,7 @@ package dev.quorumgate.cluster.raft.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.raft.TestNode;
+import dev.quorumgate.cluster.raft.logfile.OfflineRaftStorage;
 import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.view.StateView;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a single node whose memory is intact loses nothing if its snapshot is damaged while it runs. */
 @Tag("slow")
@@ -63,18 +65,27 @@ class SnapshotRepairTest {
         }
     }
 
-    @Test
-    void startupFinishesInterruptedRepair() throws Exception {
+    /** The older snapshots shared the damaged file, so only the replacement is usable. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nodeAndOfflineToolsUseReplacementOfInterruptedRepair(boolean isHalfDeleted) throws Exception {
         long stateHash;
         try (TestNode node = startWithSnapshot()) {
             stateHash = node.read().position().stateHash();
         }
-        Path snapshot = newestSnapshot().path();
-        Files.move(snapshot, snapshot.resolveSibling(snapshot.getFileName() + ".repaired"));
-        Files.createDirectory(snapshot); // half deleted
+        SnapshotDirectory snapshot = newestSnapshot();
+        Path replacement = Files.move(snapshot.path(), Path.of(snapshot.path() + ".repaired"));
+        if (isHalfDeleted) {
+            Files.createDirectory(snapshot.path());
+        }
 
+        assertThat(OfflineRaftStorage.of(storage, CLUSTER.toString()).snapshots())
+                .filteredOn(each -> each.position().equals(snapshot.position()))
+                .extracting(SnapshotDirectory::path)
+                .containsExactly(replacement);
         try (TestNode node = TestNode.start(storage, CLUSTER, NO_AUTOMATIC_SNAPSHOT)) {
             assertThat(node.read().position().stateHash()).isEqualTo(stateHash);
+            assertThat(replacement).doesNotExist();
         }
     }
 
