@@ -29,12 +29,16 @@ public final class SnapshotScheduler implements AutoCloseable {
     private final SnapshotStorage snapshotStorage;
     private final Path logDirectory;
     private final SingleThreadExecutor executor = new SingleThreadExecutor("raft-snapshots");
+
+    /** A separate thread, so that the store keeps up with pushes while a snapshot is verified. */
+    private final SingleThreadExecutor storeUpdater = new SingleThreadExecutor("store-updates");
+
     private final AtomicBoolean isUpdateQueued = new AtomicBoolean();
     private final AtomicBoolean isAutoSnapshotQueued = new AtomicBoolean();
 
     private volatile long purgedIndex = -1;
 
-    /** Confined to the executor's thread. */
+    /** Confined to the thread of {@link #executor}. */
     private long nextCheckNanos = System.nanoTime();
 
     public SnapshotScheduler(
@@ -52,7 +56,7 @@ public final class SnapshotScheduler implements AutoCloseable {
      */
     public void onEntryApplied() {
         if (writer.isStoreBehind() && isUpdateQueued.compareAndSet(false, true)) {
-            executor.run(() -> {
+            storeUpdater.run(() -> {
                 isUpdateQueued.set(false);
                 if (writer.isStoreBehind()) {
                     writer.updateStore();
@@ -160,5 +164,6 @@ public final class SnapshotScheduler implements AutoCloseable {
     @Override
     public void close() {
         executor.close();
+        storeUpdater.close();
     }
 }

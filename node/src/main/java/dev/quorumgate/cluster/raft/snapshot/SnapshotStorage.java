@@ -52,6 +52,7 @@ public final class SnapshotStorage implements StateMachineStorage, BoundedAppend
      */
     private static final Duration TRANSFER_GRACE_PERIOD = Duration.ofMinutes(5);
 
+    private final Verifier verifier;
     private @Nullable Path directory;
     private volatile @Nullable IncomingSnapshots incoming;
     private volatile Optional<ConfigurationCopy> configurationCopy = Optional.empty();
@@ -69,7 +70,19 @@ public final class SnapshotStorage implements StateMachineStorage, BoundedAppend
 
     /** Writes a checkpoint to a directory that does not exist yet. */
     interface CheckpointWriter {
-        void writeTo(Path target) throws IOException;
+        Checkpoint writeTo(Path target) throws IOException;
+    }
+
+    /**
+     * Describes a checkpoint. It has no state view, which would retain replaced groups during the verification.
+     *
+     * @param logBytes as in {@link AppliedState}
+     */
+    record Checkpoint(TermIndex termIndex, Size size, long logBytes) {}
+
+    /** Throws if a snapshot is corrupt, or holds another log index. */
+    interface Verifier {
+        void verify(Path snapshot, long index) throws IOException;
     }
 
     /** The number of groups and series in a snapshot. */
@@ -81,6 +94,14 @@ public final class SnapshotStorage implements StateMachineStorage, BoundedAppend
 
     /** The source directory, log index and size of a copied snapshot. */
     record CopyInfo(Path origin, long index, Size size) {}
+
+    public SnapshotStorage() {
+        this(ReadOnlyStore::verify);
+    }
+
+    SnapshotStorage(Verifier verifier) {
+        this.verifier = verifier;
+    }
 
     @Override
     public void init(RaftStorage storage) throws IOException {
@@ -169,7 +190,7 @@ public final class SnapshotStorage implements StateMachineStorage, BoundedAppend
         if (info == null) {
             return;
         }
-        ReadOnlyStore.verify(directoryOf(info.getTermIndex()).path(), info.getIndex());
+        verifier.verify(directoryOf(info.getTermIndex()).path(), info.getIndex());
         for (FileInfo file : info.getFiles()) {
             if (Files.notExists(file.getPath()) || Files.size(file.getPath()) != file.getFileSize()) {
                 throw new CorruptStoreException("file '" + file.getPath() + "' is missing, or its size has changed");
@@ -186,21 +207,25 @@ public final class SnapshotStorage implements StateMachineStorage, BoundedAppend
 
     /**
      * Adds the checkpoint that {@code writer} produces as the newest snapshot, or replaces a corrupt snapshot of the
-     * same log index. A crash leaves the complete new snapshot, or no part of it.
+     * same log index. Verifies the checkpoint first, because it shares most files with earlier snapshots, and those
+     * files may have become corrupt. A crash leaves the complete new snapshot, or no part of it.
      */
-    void add(TermIndex termIndex, Size size, CheckpointWriter writer) throws IOException {
-        saveConfiguration();
+    Checkpoint add(CheckpointWriter writer) throws IOException {
         Path staging = stagingDirectory();
         WorkingCopy.deleteRecursively(staging);
-        writer.writeTo(staging);
+        Checkpoint checkpoint = writer.writeTo(staging);
+        saveConfiguration(); // only now, so that it is not older than the checkpoint
+        TermIndex termIndex = checkpoint.termIndex();
+        verifier.verify(staging, termIndex.getIndex());
         SnapshotDirectory snapshot = directoryOf(termIndex);
         synchronized (this) {
             long oldNewestIndex = newestIndex();
             SnapshotRoot.publish(staging, snapshot);
             setNewestSnapshot(snapshot);
             previousIndex = oldNewestIndex < termIndex.getIndex() ? oldNewestIndex : previousIndex;
-            newestSize = Optional.of(size);
+            newestSize = Optional.of(checkpoint.size());
         }
+        return checkpoint;
     }
 
     /** Records that the newest snapshot was loaded. */

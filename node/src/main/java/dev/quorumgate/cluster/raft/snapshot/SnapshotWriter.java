@@ -23,8 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the applied state to the RocksDB store and to snapshots, and loads it back. One lock is held throughout a
- * snapshot, so that the store cannot advance past the snapshot; store updates are skipped in the meantime. Thread-safe.
+ * Writes the applied state to the RocksDB store and to snapshots, and loads it back. Thread-safe.
  *
  * <p>Memory holds the complete state. If a snapshot's files are corrupt, the writer therefore rebuilds the store from
  * memory, and replaces the snapshot.
@@ -48,7 +47,16 @@ public final class SnapshotWriter {
     private final SnapshotStorage snapshotStorage;
     private final Supplier<AppliedState> latestState;
     private final BooleanSupplier isInstallingSnapshot;
-    private final ReentrantLock lock = new ReentrantLock();
+
+    /** Held while a snapshot is taken, verified or loaded. Acquired before {@link #storeLock}. */
+    private final ReentrantLock snapshotLock = new ReentrantLock();
+
+    /**
+     * Guards {@link #store}. The apply thread may wait for this lock, so it is not held during a verification, which
+     * reads the whole snapshot.
+     */
+    private final ReentrantLock storeLock = new ReentrantLock();
+
     private final LiveStore store;
 
     // Keep only numbers from earlier states, because an old state view would retain replaced groups on the heap.
@@ -82,11 +90,13 @@ public final class SnapshotWriter {
 
     /** Opens a new copy of the newest snapshot, and returns its state. */
     public AppliedState load() throws IOException {
-        lock.lock();
+        snapshotLock.lock();
+        storeLock.lock();
         try {
             return loadNewest();
         } finally {
-            lock.unlock();
+            storeLock.unlock();
+            snapshotLock.unlock();
         }
     }
 
@@ -149,51 +159,50 @@ public final class SnapshotWriter {
      * snapshot's log index.
      */
     public long write() throws IOException {
-        lock.lock();
+        snapshotLock.lock();
         try {
-            AppliedState state = latestState.get();
             // Set even if the snapshot fails, to avoid retrying every second on a full disk.
-            rulesVersionAtSnapshot = state.view().rules().version();
+            rulesVersionAtSnapshot = latestState.get().view().rules().version();
             wasStoreDamaged = false;
             requireRunning();
             try {
-                if (state.index() > snapshotStorage.newestIndex()) {
-                    addSnapshot(state);
+                if (latestState.get().index() > snapshotStorage.newestIndex()) {
+                    addSnapshot();
                 } else {
                     snapshotStorage.verifyNewest();
                 }
             } catch (IOException e) {
-                repair(state, e);
+                repair(e);
             }
             unrepairedDamage = Optional.empty();
             hasFailed = false;
             return snapshotStorage.newestIndex();
         } catch (IOException | RuntimeException | Error e) {
-            if (!hasFailed && !store.isClosed()) {
+            if (!hasFailed && !isClosed()) {
                 logger.error("cannot take a snapshot; the log grows until one succeeds", e);
             }
             hasFailed = true;
             throw e;
         } finally {
-            lock.unlock();
+            snapshotLock.unlock();
         }
     }
 
     /** Verifies the newest snapshot, and replaces it if it is damaged. A failure is logged. */
     void repairNewestIfDamaged() {
-        lock.lock();
+        snapshotLock.lock();
         try {
             requireRunning();
             try {
                 snapshotStorage.verifyNewest();
             } catch (IOException e) {
-                repair(latestState.get(), e);
+                repair(e);
             }
             unrepairedDamage = Optional.empty();
         } catch (IOException e) {
             logger.warn("cannot verify or repair the newest snapshot: {}", e.getMessage());
         } finally {
-            lock.unlock();
+            snapshotLock.unlock();
         }
     }
 
@@ -202,20 +211,29 @@ public final class SnapshotWriter {
         if (isInstallingSnapshot()) {
             throw new IOException("this node is installing a snapshot from the leader; try again in a moment");
         }
-        if (store.isClosed()) {
+        if (isClosed()) {
             throw new IOException("this node is stopping");
         }
     }
 
+    private boolean isClosed() {
+        storeLock.lock();
+        try {
+            return store.isClosed();
+        } finally {
+            storeLock.unlock();
+        }
+    }
+
     /** Rebuilds the store and writes a snapshot if the failure indicates damage, and otherwise rethrows the failure. */
-    private void repair(AppliedState state, IOException failure) throws IOException {
+    private void repair(IOException failure) throws IOException {
         if (!CorruptStoreException.indicatesDamage(failure)) {
             throw failure;
         }
         logger.error("rebuilding the store from memory; check the disk: {}", failure.getMessage());
-        store.discardFiles();
+        runLocked(storeLock, store::discardFiles);
         try {
-            addSnapshot(state);
+            addSnapshot();
         } catch (IOException e) {
             String message = failure.getMessage() + "; the repair failed: " + e.getMessage();
             unrepairedDamage = Optional.of(message);
@@ -223,20 +241,15 @@ public final class SnapshotWriter {
         }
     }
 
-    private void addSnapshot(AppliedState state) throws IOException {
+    private void addSnapshot() throws IOException {
         long startNanos = System.nanoTime();
-        writeToStore(state);
-        requireDiskSpace();
-        snapshotStorage.add(
-                state.termIndex(),
-                SnapshotStorage.Size.of(state.view()),
-                target -> store.checkpoint(state.view(), state.term(), target));
+        SnapshotStorage.Checkpoint checkpoint = snapshotStorage.add(this::writeCheckpoint);
         logger.atInfo()
-                .addKeyValue("index", state.index())
-                .addKeyValue("log_bytes", state.logBytes() - logBytesAtSnapshot)
+                .addKeyValue("index", checkpoint.termIndex().getIndex())
+                .addKeyValue("log_bytes", checkpoint.logBytes() - logBytesAtSnapshot)
                 .addKeyValue("millis", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos))
                 .log("took a snapshot");
-        logBytesAtSnapshot = state.logBytes();
+        logBytesAtSnapshot = checkpoint.logBytes();
         try {
             snapshotStorage.deleteOldSnapshots();
         } catch (IOException e) {
@@ -244,9 +257,23 @@ public final class SnapshotWriter {
         }
     }
 
+    private SnapshotStorage.Checkpoint writeCheckpoint(Path target) throws IOException {
+        storeLock.lock();
+        try {
+            AppliedState state = latestState.get(); // under the lock, so that the store cannot be ahead of it
+            writeToStore(state);
+            requireDiskSpace();
+            store.checkpoint(state.view(), state.term(), target);
+            return new SnapshotStorage.Checkpoint(
+                    state.termIndex(), SnapshotStorage.Size.of(state.view()), state.logBytes());
+        } finally {
+            storeLock.unlock();
+        }
+    }
+
     /** Writes the latest state to the store, unless another thread is writing. A failure is logged. */
     public void updateStore() {
-        if (!lock.tryLock()) {
+        if (!storeLock.tryLock()) {
             return;
         }
         try {
@@ -258,7 +285,7 @@ public final class SnapshotWriter {
                 wasStoreDamaged = true;
             }
         } finally {
-            lock.unlock();
+            storeLock.unlock();
         }
     }
 
@@ -275,7 +302,7 @@ public final class SnapshotWriter {
         if (storeLagBytes() > BLOCKING_LAG_BYTES) {
             isApplyBlocked = true;
             try {
-                runLocked(() -> {
+                runLocked(storeLock, () -> {
                     if (storeLagBytes() > BLOCKING_LAG_BYTES) {
                         updateStore();
                     }
@@ -329,14 +356,14 @@ public final class SnapshotWriter {
 
     /** Waits for any snapshot or store update in progress to finish. */
     public void awaitIdle() {
-        runLocked(() -> {});
+        runLocked(snapshotLock, () -> runLocked(storeLock, () -> {}));
     }
 
     public void close() {
-        runLocked(store::close);
+        runLocked(snapshotLock, () -> runLocked(storeLock, store::close));
     }
 
-    private void runLocked(Runnable action) {
+    private static void runLocked(ReentrantLock lock, Runnable action) {
         lock.lock();
         try {
             action.run();
