@@ -7,6 +7,7 @@ import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.backup.BackupManifest;
 import dev.quorumgate.storage.backup.BackupReader;
 import dev.quorumgate.storage.backup.CorruptBackupException;
+import dev.quorumgate.storage.directory.UncachedInputStream;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
 import dev.quorumgate.storage.rocks.GroupStore;
 import dev.quorumgate.storage.rocks.RecordCursor;
@@ -16,7 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/** Reads and verifies local backup files. */
+/** Reads and verifies local backup files. A verification reads the disk, because older backups are deleted after it. */
 public final class BackupFile {
     private BackupFile() {}
 
@@ -48,7 +49,7 @@ public final class BackupFile {
      * @throws CorruptBackupException if the file is corrupt
      */
     public static Metadata inspect(Path file) throws IOException {
-        try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
+        try (BackupReader reader = BackupReader.open(UncachedInputStream.open(file))) {
             long records = 0;
             while (reader.next()) {
                 records++;
@@ -68,7 +69,7 @@ public final class BackupFile {
     }
 
     static VerifiedBackup loadAndVerify(Path file) throws IOException {
-        try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
+        try (BackupReader reader = BackupReader.open(UncachedInputStream.open(file))) {
             Cursor cursor = new Cursor(reader);
             BackupManifest manifest = reader.manifest();
             GroupStore.LoadedState content =

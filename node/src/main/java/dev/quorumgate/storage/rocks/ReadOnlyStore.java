@@ -3,9 +3,14 @@ package dev.quorumgate.storage.rocks;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.state.view.StateView;
+import dev.quorumgate.storage.directory.UncachedInputStream;
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -39,9 +44,14 @@ public final class ReadOnlyStore implements Closeable {
      * @throws CorruptStoreException if the store is corrupt
      */
     public static ReadOnlyStore open(Path directory, Path origin) throws IOException {
+        return open(directory, origin, /* readsDirectly= */ false);
+    }
+
+    private static ReadOnlyStore open(Path directory, Path origin, boolean readsDirectly) throws IOException {
         NativeLibrary.load(directory);
         String name = "the store in '" + origin + "'";
-        Options options = RocksSettings.createOptions().setCreateIfMissing(false);
+        Options options =
+                RocksSettings.createOptions().setCreateIfMissing(false).setUseDirectReads(readsDirectly);
         try {
             return new ReadOnlyStore(name, options, RocksDB.openReadOnly(options, directory.toString()));
         } catch (RocksDBException e) {
@@ -75,14 +85,30 @@ public final class ReadOnlyStore implements Closeable {
     }
 
     /**
-     * Verifies the checksums of a snapshot's files, and its applied log index.
+     * Verifies the checksums of a snapshot's files, and its applied log index. Reads the disk instead of the page cache,
+     * if the file system allows it.
      *
      * @param expectedIndex the expected log index; a store with a corrupt MANIFEST may open at an earlier index
      * @throws CorruptStoreException if the snapshot is corrupt
      */
     public static void verify(Path snapshot, long expectedIndex) throws IOException {
-        try (ReadOnlyStore store = open(snapshot, snapshot)) {
+        boolean readsDirectly = UncachedInputStream.isSupported(snapshot.resolve("CURRENT"));
+        try (ReadOnlyStore store = open(snapshot, snapshot, readsDirectly)) {
             store.verify(expectedIndex);
+        }
+        requireCachedFilesOnDisk(snapshot);
+    }
+
+    /** RocksDB reads only its tables directly. The other files that it needs were verified in the page cache. */
+    private static void requireCachedFilesOnDisk(Path snapshot) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(snapshot, "{CURRENT,MANIFEST-*}")) {
+            for (Path file : files) {
+                try (InputStream disk = UncachedInputStream.open(file)) {
+                    if (!Arrays.equals(disk.readAllBytes(), Files.readAllBytes(file))) {
+                        throw new CorruptStoreException("file '" + file + "' is damaged on the disk");
+                    }
+                }
+            }
         }
     }
 

@@ -40,9 +40,19 @@ public final class SmallDisk {
     /** Mounts a disk at any directory that the node uses, until the test ends. */
     public static SmallDisk mountAt(TestRun run, ClusterNode node, Path mountPoint, int megabytes)
             throws IOException, InterruptedException {
+        return mount(run, node, mountPoint, "tmpfs", "size=" + megabytes + "m");
+    }
+
+    /** Mounts a file system that rejects direct I/O. It has no size limit, and reports no free space. */
+    public static void mountWithoutDirectIo(TestRun run, ClusterNode node, Path mountPoint)
+            throws IOException, InterruptedException {
+        mount(run, node, mountPoint, "ramfs", "defaults");
+    }
+
+    private static SmallDisk mount(TestRun run, ClusterNode node, Path mountPoint, String type, String options)
+            throws IOException, InterruptedException {
         String directory = mountPoint.toString();
-        Shell.Result mounted = Shell.run(
-                List.of("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "quorumgate-test", directory));
+        Shell.Result mounted = Shell.run(List.of("mount", "-t", type, "-o", options, "quorumgate-test", directory));
         assumeTrue(
                 mounted.succeeded(),
                 "skipped: no file system can be mounted here, that needs root: "
