@@ -140,7 +140,8 @@ final class NodeAssembly implements Closeable {
             DataDirectory.Identity identity,
             NodeIdentity nodeIdentity,
             Optional<PushgatewayTakeover> takeover,
-            boolean awaitsRules) {}
+            boolean awaitsRules,
+            boolean needsBackup) {}
 
     /**
      * The Raft node and its connections to other members. At a first start, {@code gate} may delay requests
@@ -231,7 +232,9 @@ final class NodeAssembly implements Closeable {
         }
         DataDirectory.Identity identity = DataDirectoryCheck.loadOrCreateIdentity(directory, config.cluster());
         directory.recordCommandLine(new ServeCommandLine(config.displayFlags().explicitFlags()));
-        return new Storage(webConfig, tls, identity, new NodeIdentity(directory, identity), takeover, awaitsRules);
+        boolean needsBackup = BootstrapRestore.isRequired(config, directory);
+        return new Storage(
+                webConfig, tls, identity, new NodeIdentity(directory, identity), takeover, awaitsRules, needsBackup);
     }
 
     /** Creates the Raft node and starts its monitors. Raft itself starts in {@link #joinCluster}. */
@@ -241,8 +244,7 @@ final class NodeAssembly implements Closeable {
         NodeIdentity nodeIdentity = storage.nodeIdentity();
         RpcChannels channels = components.register("channels", new RpcChannels(tls.map(NodeTls::rpcTls)));
         PeerClient client = new PeerClient(nodeIdentity::clusterId, channels);
-        BootstrapHandshake handshake =
-                new BootstrapHandshake(nodeIdentity, config.restoreFrom().isPresent());
+        BootstrapHandshake handshake = new BootstrapHandshake(nodeIdentity, storage.needsBackup());
         ClusterBootstrap bootstrap =
                 new ClusterBootstrap(config.cluster(), nodeIdentity, client, handshake, build.version());
         RaftNode node =
@@ -349,7 +351,7 @@ final class NodeAssembly implements Closeable {
         Optional<PushgatewayTakeover> takeover = storage.takeover();
         RaftNode node = replication.node();
         ClusterBootstrap bootstrap = replication.bootstrap();
-        bootstrap.discoverCluster(config.restoreFrom().isPresent(), this::reportWaitingForOperator);
+        bootstrap.discoverCluster(storage.needsBackup(), this::reportWaitingForOperator);
         bootstrap.awaitForeignMembership(node.foreignMembership(), config.displayFlags(), this::reportWaiting);
         bootstrap.bootstrapOrJoin(
                 node,

@@ -246,12 +246,12 @@ final class Preflight {
         }
         if (existing.isEmpty()) {
             checkRulesFile(/* isRequired= */ true);
-            BootstrapRestore.requireNoInterruptedRestore(config);
+            BootstrapRestore.checkEmptyNode(config);
         } else {
             try (DataDirectory directory = existing.get()) {
                 checkRulesFile(InitialRules.isPending(config.storage()));
                 if (!BootstrapRestore.hasData(directory)) {
-                    BootstrapRestore.requireNoInterruptedRestore(config);
+                    BootstrapRestore.checkEmptyNode(config);
                 }
                 if (withContent) {
                     DataIntegrityCheck.requireReadable(

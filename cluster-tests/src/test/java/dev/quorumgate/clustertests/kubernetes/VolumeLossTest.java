@@ -47,7 +47,12 @@ class VolumeLossTest {
         cluster.runGuideSection("Backups");
         String file = cluster.run("kubectl exec quorumgate-0 -- ls /backups | grep 'qgb$' | tail -n 1");
         destroyVolumes(cluster, "{0,1,2}");
-        cluster.awaitRollout();
+        Await.until("a pod refuses to bootstrap", () -> {
+            String logs = cluster.readPodLog("quorumgate-0")
+                    + cluster.readPodLog("quorumgate-1")
+                    + cluster.readPodLog("quorumgate-2");
+            return logs.contains("--backup.restore-from=/backups/");
+        });
         for (String line : Kubernetes.guideCommands("All volumes are lost")) {
             cluster.run(line.replaceFirst("[^=/]+\\.qgb", file));
         }

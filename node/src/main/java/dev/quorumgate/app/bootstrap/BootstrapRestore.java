@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Restores the {@code --backup.restore-from} file into the data directory of a node that bootstraps a new cluster. */
+/**
+ * Restores the {@code --backup.restore-from} file into the data directory of a node that bootstraps a new cluster. A
+ * node with {@link EarlierBackups} takes the same path, and fails where it would restore the file.
+ */
 public final class BootstrapRestore {
     private static final Logger logger = LoggerFactory.getLogger(BootstrapRestore.class);
 
@@ -23,10 +26,32 @@ public final class BootstrapRestore {
      * Restores the backup immediately if this is a single node, because no other member can already have formed the
      * cluster.
      */
-    public static void runIfSingleNode(NodeConfig config, DataDirectory directory) throws IOException {
-        if (config.cluster().joinAddresses().isEmpty()
-                && config.cluster().initialMembers().members().size() == 1) {
+    public static void runIfSingleNode(NodeConfig config, DataDirectory directory)
+            throws IOException, InterruptedException {
+        if (isSingleNode(config)) {
             run(config, directory);
+        }
+    }
+
+    private static boolean isSingleNode(NodeConfig config) {
+        return config.cluster().joinAddresses().isEmpty()
+                && config.cluster().initialMembers().members().size() == 1;
+    }
+
+    /** Returns whether a new cluster with this node must start from a backup. */
+    public static boolean isRequired(NodeConfig config, DataDirectory directory)
+            throws IOException, InterruptedException {
+        return config.restoreFrom().isPresent()
+                || (!hasData(directory)
+                        && config.cluster().joinAddresses().isEmpty()
+                        && EarlierBackups.findNewest(config).isPresent());
+    }
+
+    /** Throws if this node, which has no data, is known not to start, without asking other members. */
+    public static void checkEmptyNode(NodeConfig config) throws IOException, InterruptedException {
+        requireNoInterruptedRestore(config);
+        if (isSingleNode(config) && config.restoreFrom().isEmpty()) {
+            EarlierBackups.requireNone(config);
         }
     }
 
@@ -41,7 +66,7 @@ public final class BootstrapRestore {
     }
 
     /** Throws if a restore was interrupted, and nothing else would give data to this node, which has none. */
-    public static void requireNoInterruptedRestore(NodeConfig config) throws IOException {
+    private static void requireNoInterruptedRestore(NodeConfig config) throws IOException {
         Path leftovers = DataLayout.restoreWorkDirectory(config.storage());
         if (Files.exists(leftovers)
                 && config.restoreFrom().isEmpty()
@@ -69,9 +94,16 @@ public final class BootstrapRestore {
         }
     }
 
-    /** Restores the backup, unless {@code --backup.restore-from} is unset or the directory already has data. */
-    public static void run(NodeConfig config, DataDirectory directory) throws IOException {
-        if (config.restoreFrom().isEmpty() || hasData(directory)) {
+    /**
+     * Restores the backup, unless the directory already has data. Without {@code --backup.restore-from}, only checks
+     * that the node may start empty.
+     */
+    public static void run(NodeConfig config, DataDirectory directory) throws IOException, InterruptedException {
+        if (hasData(directory)) {
+            return;
+        }
+        if (config.restoreFrom().isEmpty()) {
+            EarlierBackups.requireNone(config);
             return;
         }
         Path file = config.restoreFrom().get();

@@ -24,7 +24,7 @@ public final class RestartBootstrapException extends IOException {
     RestartBootstrapException(List<Member> members) {
         super(
                 members.isEmpty()
-                        ? "no member has data, so this node restarts from the backup"
+                        ? "no member has data, so this node must start from a backup"
                         : "the cluster already exists, so this node restarts to join it");
         this.joinAddresses = members.stream().map(Member::adminAddress).collect(Collectors.joining(","));
     }

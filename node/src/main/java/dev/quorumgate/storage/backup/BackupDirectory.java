@@ -36,7 +36,6 @@ public final class BackupDirectory {
 
     private final Path directory;
     private final String owner;
-    private final Pattern fileNamePattern;
 
     /**
      * A completed backup file.
@@ -58,15 +57,29 @@ public final class BackupDirectory {
                         .hashString(dataDirectoryId, StandardCharsets.UTF_8)
                         .toString()
                         .substring(0, 8);
-        this.fileNamePattern =
-                Pattern.compile("(\\d{8}T\\d{6}Z)-" + Pattern.quote(owner) + "-(\\d{1,18})(-empty)?\\.qgb");
+    }
+
+    /**
+     * Returns the newest backup with groups that a node of this name has taken, with any data directory. Serial numbers
+     * restart with each data directory, so the time decides.
+     */
+    public static Optional<Path> findNewestOfNode(Path directory, String node) throws IOException {
+        return list(directory, Pattern.quote(node) + "-\\p{XDigit}{8}").stream()
+                .filter(entry -> !entry.isEmpty())
+                .max(Comparator.comparing(Entry::takenAt).thenComparingLong(Entry::serialNumber))
+                .map(Entry::file);
     }
 
     /** Returns the backups that this node's data directory owns, newest first. */
     public List<Entry> list() throws IOException {
+        return list(directory, Pattern.quote(owner));
+    }
+
+    private static List<Entry> list(Path directory, String ownerRegex) throws IOException {
+        Pattern fileNamePattern = Pattern.compile("(\\d{8}T\\d{6}Z)-" + ownerRegex + "-(\\d{1,18})(-empty)?\\.qgb");
         List<Entry> entries = new ArrayList<>();
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
-            files.forEach(file -> parseEntry(file).ifPresent(entries::add));
+            files.forEach(file -> parseEntry(file, fileNamePattern).ifPresent(entries::add));
         } catch (DirectoryIteratorException e) {
             throw new IOException("cannot list '" + directory + "': " + e.getMessage(), e);
         }
@@ -74,7 +87,7 @@ public final class BackupDirectory {
         return entries;
     }
 
-    private Optional<Entry> parseEntry(Path file) {
+    private static Optional<Entry> parseEntry(Path file, Pattern fileNamePattern) {
         Matcher matcher = fileNamePattern.matcher(String.valueOf(file.getFileName()));
         try {
             return matcher.matches()

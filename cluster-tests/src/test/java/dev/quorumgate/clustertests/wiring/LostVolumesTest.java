@@ -1,0 +1,121 @@
+package dev.quorumgate.clustertests.wiring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.clustertests.harness.Cli;
+import dev.quorumgate.clustertests.harness.ClusterNode;
+import dev.quorumgate.clustertests.harness.ClusterTest;
+import dev.quorumgate.clustertests.harness.Directories;
+import dev.quorumgate.clustertests.harness.TestCluster;
+import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.storage.directory.DataLayout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Goal: a node that has lost its data directory bootstraps no empty cluster beside its backups, but can still restore
+ * them, join its cluster, or start without data.
+ */
+@ClusterTest
+class LostVolumesTest {
+    private static final int CANNOT_START = 1;
+
+    private Path backups;
+
+    @BeforeEach
+    void createBackupDirectory(TestRun run) throws IOException {
+        backups = run.directory("backups");
+    }
+
+    @Test
+    void singleNodeStartsOnlyOnceItsBackupsAreMovedAway(TestRun run) throws Exception {
+        Path file = addBackupOf("n1");
+        addBackupOf("n2");
+        ClusterNode node =
+                run.cluster().nodes(1).flags("--backup.path=" + backups).build().node("n1");
+
+        Cli.Result check = Cli.of(run, List.of())
+                .run("serve", "--check", "--storage.path=" + node.storage(), "--backup.path=" + backups);
+        node.start();
+
+        assertThat(check.err()).contains("--backup.restore-from=" + file);
+        assertExitsWith(node, "--backup.restore-from=" + file);
+        assertThat(DataLayout.identityFile(node.storage())).doesNotExist();
+
+        Files.delete(file);
+        node.start();
+        TestCluster.awaitReady(node);
+    }
+
+    @Test
+    void singleNodeRestoresItsBackup(TestRun run) throws Exception {
+        ClusterNode node = run.cluster()
+                .flags("--backup.path=" + backups, "--backup.restore-from=" + addBackupOf("n1"))
+                .startSingle("n1");
+
+        assertThat(Nodes.scrape(node)).contains(Fixtures.BACKUP_SAMPLE);
+    }
+
+    /** The other member has no backups, but must not bootstrap either. */
+    @Test
+    void clusterStartsOnlyFromBackupIfOneMemberHasBackups(TestRun run) throws Exception {
+        Path file = addBackupOf("n1");
+        TestCluster cluster = run.cluster()
+                .nodes(2)
+                .flags("--backup.path=" + backups, "--cluster.auto-join")
+                .build();
+
+        cluster.startAll();
+
+        assertExitsWith(cluster.node("n1"), "--backup.restore-from=" + file);
+        cluster.node("n2").log().awaitMessage("bootstrap is waiting for n1");
+        cluster.node("n2").kill();
+        for (ClusterNode node : cluster.allNodes()) {
+            assertThat(DataLayout.raftDirectory(node.storage())).doesNotExist();
+            Directories.delete(node.storage());
+            cluster.restore(node, file);
+        }
+        cluster.startAll();
+        cluster.awaitAllReady();
+        assertThat(Nodes.scrape(cluster.node("n2"))).contains(Fixtures.BACKUP_SAMPLE);
+    }
+
+    @Test
+    void memberWithBackupsIsReplaced(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster()
+                .flags("--backup.path=" + backups)
+                .nodeFlags("n3", "--cluster.auto-join")
+                .start();
+        ClusterNode joining = cluster.node("n3");
+        ClusterNode rejected = cluster.node("n2");
+        InProcessCli cli = InProcessCli.of(cluster.node("n1"));
+
+        restartWithOnlyBackups(joining);
+        joining.log().awaitMessage("the cluster already exists");
+        cli.runChecked("member", "replace", "n3", "--wait=60s");
+        TestCluster.awaitReady(joining);
+
+        restartWithOnlyBackups(rejected);
+        assertExitsWith(rejected, "A member that lost its data must not vote again");
+    }
+
+    private void restartWithOnlyBackups(ClusterNode node) throws Exception {
+        node.kill();
+        Directories.delete(node.storage());
+        addBackupOf(node.name());
+        node.start();
+    }
+
+    private Path addBackupOf(String node) throws IOException {
+        return Files.copy(Fixtures.BACKUP, backups.resolve("20261121T100000Z-" + node + "-5f3a9c01-17.qgb"));
+    }
+
+    private static void assertExitsWith(ClusterNode node, String message) throws Exception {
+        assertThat(node.process().awaitExit()).isEqualTo(CANNOT_START);
+        assertThat(node.log().lines()).last().asString().contains(message);
+    }
+}
