@@ -2,11 +2,17 @@ package dev.quorumgate.clustertests.wiring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.FreePorts;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.programs.Pushgateway;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -66,19 +72,69 @@ class WrongServerTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"doctor", "health", "verify"})
+    @ValueSource(
+            strings = {
+                "doctor",
+                "health",
+                "health --wait=1h",
+                "verify",
+                "status",
+                "group list",
+                "rules get",
+                "snapshot create",
+                "drain n1 --wait=1h"
+            })
     void failsForEndpointsOfTwoClusters(String command) {
         String own = node.address().admin();
 
         Cli.Result mixed = run(command, own + "," + stranger.address().admin());
-        Cli.Result same = run(command, own + "," + own.replace("127.0.0.1", "localhost"));
 
         assertThat(mixed.exitCode()).as("%s", mixed).isEqualTo(1);
         assertThat(mixed.toString()).contains("different clusters");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"doctor", "health", "verify", "status"})
+    void acceptsTwoEndpointsOfOneCluster(String command) {
+        String own = node.address().admin();
+
+        Cli.Result same = run(command, own + "," + own.replace("127.0.0.1", "localhost"));
+
         assertThat(same.toString()).doesNotContain("different clusters");
     }
 
+    @Test
+    void keepsBackupIfEndpointsBelongToTwoClusters(TestRun run) throws Exception {
+        Path file = Files.copy(Fixtures.BACKUP, run.directory("backups").resolve("good.qgb"));
+
+        Cli.Result result = run(
+                "backup save --overwrite " + file,
+                stranger.address().admin() + "," + node.address().admin());
+
+        assertThat(result.err()).contains("different clusters");
+        assertThat(file).hasSameBinaryContentAs(Fixtures.BACKUP);
+    }
+
+    @Test
+    void ignoresDeadFrozenAndInvalidEndpoints() throws Exception {
+        try (ServerSocket frozen = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            String own = node.address().admin();
+            String silent = "127.0.0.1:" + frozen.getLocalPort() + ",127.0.0.1:" + FreePorts.allocate();
+
+            assertThat(run("status", own + "," + silent + ",not valid").exitCode())
+                    .isZero();
+            assertThat(run("status", silent + "," + own).exitCode()).isZero();
+            assertThat(run(
+                                    "status",
+                                    own + "," + silent + ","
+                                            + stranger.address().admin())
+                            .err())
+                    .contains("different clusters");
+        }
+    }
+
     private static Cli.Result run(String command, String endpoints) {
-        return InProcessCli.OFFLINE.run(command, "--endpoints=" + endpoints, "--timeout=" + Cli.TIMEOUT);
+        return new InProcessCli(List.of("--endpoints=" + endpoints, "--timeout=" + Cli.TIMEOUT))
+                .run((Object[]) command.split(" "));
     }
 }

@@ -199,7 +199,9 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusReply> observer) {
-        executor.runUnary(observer, status::collectStatus);
+        executor.runUnary(
+                observer,
+                deadline -> request.getClusterIdOnly() ? status.identifyCluster() : status.collectStatus(deadline));
     }
 
     @Override

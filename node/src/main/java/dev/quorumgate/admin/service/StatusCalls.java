@@ -32,6 +32,13 @@ final class StatusCalls {
         this.admin = admin;
     }
 
+    StatusReply identifyCluster() {
+        boolean hasCluster = !admin.configuration().allMembers().isEmpty();
+        return StatusReply.newBuilder()
+                .setClusterId(hasCluster ? admin.clusterId() : "")
+                .build();
+    }
+
     StatusReply collectStatus(CallDeadline deadline) {
         CompletableFuture<Member> confirmedLeader =
                 admin.findConfirmedLeader(deadline.remainingAtMost(MemberPoll.TIMEOUT));

@@ -35,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * Selects and connects to one of a command's admin endpoints, and tracks the command's deadline. Prefers the first
  * ready node, and falls back to the first node that accepts a connection. There is no automatic failover, because a
  * call that may have taken effect must not be retried.
+ *
+ * <p>Every connection must pass the {@link ClusterIdCheck} before a command can use it.
  */
 public final class Endpoints implements AutoCloseable {
     static {
@@ -48,6 +50,9 @@ public final class Endpoints implements AutoCloseable {
     private static final long CONNECT_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long READINESS_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
+    /** The share of {@code --timeout} that a frozen endpoint adds to a command: 250 ms by default. */
+    private static final int GRACE_PERIODS_PER_TIMEOUT = 20;
+
     private final List<String> configured;
     private final int localPort;
     private List<String> addresses;
@@ -56,6 +61,7 @@ public final class Endpoints implements AutoCloseable {
     private final Duration connectTimeout;
     private @Nullable ManagedChannel channel;
     private String selectedAddress = "";
+    private boolean requiresOneCluster = true;
 
     /**
      * Normalizes the endpoint addresses and starts the command's timeout.
@@ -91,7 +97,7 @@ public final class Endpoints implements AutoCloseable {
     /**
      * Returns an admin service stub for the selected node, with the command's remaining time as its deadline.
      *
-     * @throws CliException if no node can be reached
+     * @throws CliException if no node can be reached, or the endpoints belong to different clusters
      */
     public AdminServiceBlockingStub stub() {
         return AdminServiceGrpc.newBlockingStub(channel()).withDeadlineAfter(remainingNanos(), TimeUnit.NANOSECONDS);
@@ -113,14 +119,24 @@ public final class Endpoints implements AutoCloseable {
         return addresses;
     }
 
-    /** Starts asking each configured endpoint for its cluster ID. */
-    public ClusterIdCheck startClusterIdCheck() {
-        return new ClusterIdCheck(
-                configured.size() > 1
-                        ? configured.stream().filter(Endpoints::isPortInRange).toList()
-                        : List.of(),
-                this::openChannel,
-                this::remainingTime);
+    /** Starts the check for a command that reports endpoints of different clusters itself, instead of failing. */
+    public ClusterIdCheck takeOverClusterIdCheck() {
+        requiresOneCluster = false;
+        return startClusterIdCheck();
+    }
+
+    private ClusterIdCheck startClusterIdCheck() {
+        Map<String, ManagedChannel> channels = new LinkedHashMap<>();
+        for (String address : configured) {
+            try {
+                if (configured.size() > 1 && isPortInRange(address)) {
+                    channels.put(address, openChannel(address));
+                }
+            } catch (CliException e) {
+                // An invalid endpoint is reported only if the command needs it.
+            }
+        }
+        return new ClusterIdCheck(channels, connectTimeout.dividedBy(GRACE_PERIODS_PER_TIMEOUT), this::remainingTime);
     }
 
     /** Moves endpoints that are known to accept connections to the front of the list. */
@@ -165,9 +181,27 @@ public final class Endpoints implements AutoCloseable {
 
     private ManagedChannel channel() {
         if (channel == null) {
-            channel = connect();
+            channel = requiresOneCluster && configured.size() > 1 ? connectToOneCluster() : connect();
         }
         return channel;
+    }
+
+    private ManagedChannel connectToOneCluster() {
+        try (ClusterIdCheck check = startClusterIdCheck()) {
+            ManagedChannel connected = connect();
+            Optional<String> problem;
+            try {
+                problem = check.findMismatch(selectedAddress).map(mismatch -> mismatch + "\n" + ClusterIdCheck.ADVICE);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                problem = Optional.of("interrupted while connecting");
+            }
+            if (problem.isPresent()) {
+                connected.shutdownNow();
+                throw new CliException(ExitCode.FAILED, problem.get());
+            }
+            return connected;
+        }
     }
 
     /**
@@ -325,15 +359,5 @@ public final class Endpoints implements AutoCloseable {
             message.append("\nset --endpoints or QUORUMGATE_ENDPOINTS to the admin ports of nodes: HOST:9192,...");
         }
         return new CliException(code, message.toString());
-    }
-
-    /** Fails the command if the endpoints belong to different clusters. */
-    public void requireOneCluster() throws InterruptedException {
-        try (ClusterIdCheck check = startClusterIdCheck()) {
-            Optional<String> mismatch = check.findMismatch();
-            if (mismatch.isPresent()) {
-                throw new CliException(ExitCode.FAILED, mismatch.get() + "\n" + ClusterIdCheck.ADVICE);
-            }
-        }
     }
 }

@@ -78,7 +78,7 @@ public final class DoctorCommand extends OnlineCommand {
 
     @Override
     protected ExitCode run(Endpoints endpoints) throws Exception {
-        try (ClusterIdCheck clusterIds = endpoints.startClusterIdCheck()) {
+        try (ClusterIdCheck clusterIds = endpoints.takeOverClusterIdCheck()) {
             return diagnose(endpoints, clusterIds);
         }
     }
@@ -106,7 +106,7 @@ public final class DoctorCommand extends OnlineCommand {
             failure = Optional.of(e);
         }
         clusterIds
-                .findMismatch()
+                .findMismatch(endpoints.selectedAddress())
                 .ifPresent(mismatch -> findings.addError("endpoints", "--endpoints", mismatch, ClusterIdCheck.ADVICE));
         List<X509Certificate> caCerts =
                 httpCaCerts == null ? List.of() : readCertificates("--http-ca-file", httpCaCerts);

@@ -50,7 +50,6 @@ public final class HealthCommand extends OnlineCommand {
             boolean isLastAttempt = System.nanoTime() - deadline >= 0;
             Optional<HealthReply> reply = fetchHealth(endpoints, isLastAttempt);
             if (reply.isPresent() && (isLastAttempt || toExitCode(reply.get()) == ExitCode.DONE)) {
-                endpoints.requireOneCluster();
                 printHealth(reply.get(), toExitCode(reply.get()));
                 return toExitCode(reply.get());
             }
@@ -62,7 +61,8 @@ public final class HealthCommand extends OnlineCommand {
         try {
             return Optional.of(endpoints.stub(timeout()).health(HealthRequest.getDefaultInstance()));
         } catch (CliException | StatusRuntimeException e) {
-            if (isLastAttempt) {
+            // Waiting does not help if the endpoints belong to different clusters.
+            if (isLastAttempt || (e instanceof CliException cliError && cliError.exitCode() == ExitCode.FAILED)) {
                 throw e;
             }
             endpoints.resetConnection();

@@ -38,7 +38,6 @@ public final class VerifyCommand extends OnlineCommand {
                 .verify(VerifyRequest.newBuilder()
                         .setDifferencesMax(differencesMax)
                         .build());
-        endpoints.requireOneCluster();
         printReport(buildReport(reply));
         if (!reply.getEqual() && reply.getDifferencesCount() > 0) {
             printMessage("replace the member that differs from the majority: quorumgate member replace");
