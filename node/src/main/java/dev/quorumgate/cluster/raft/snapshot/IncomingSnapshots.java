@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.raft.snapshot;
 
+import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
 import dev.quorumgate.storage.directory.DurableFile;
 import dev.quorumgate.storage.rocks.ReadOnlyStore;
@@ -33,7 +34,7 @@ public final class IncomingSnapshots {
      * Verifies and syncs the snapshot that has just been received, and deletes it on failure. Ratis checks only that
      * the files match the leader's files, which may themselves be corrupt.
      */
-    synchronized void verifyAndSyncNewest() throws IOException {
+    synchronized LogPosition verifyAndSyncNewest() throws IOException {
         try {
             Path transfer = listTransfers().get(0);
             SnapshotDirectory snapshot = SnapshotDirectory.list(transfer).stream()
@@ -41,6 +42,7 @@ public final class IncomingSnapshots {
                     .orElseThrow(() -> new IOException("it has no files"));
             ReadOnlyStore.verify(snapshot.path(), snapshot.position().index());
             DurableFile.syncRecursively(directory);
+            return snapshot.position();
         } catch (IOException e) {
             WorkingCopy.deleteRecursively(directory);
             throw new IOException("discarded a snapshot from the leader: " + e.getMessage(), e);

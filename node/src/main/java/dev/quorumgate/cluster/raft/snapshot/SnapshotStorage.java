@@ -2,6 +2,7 @@ package dev.quorumgate.cluster.raft.snapshot;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.quorumgate.cluster.raft.logfile.SnapshotRoot;
+import dev.quorumgate.cluster.model.LogPosition;
 import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
 import dev.quorumgate.cluster.raft.workaround.BoundedAppenders;
 import dev.quorumgate.cluster.raft.workaround.ConfigurationCopy;
@@ -264,10 +265,12 @@ public final class SnapshotStorage implements StateMachineStorage, BoundedAppend
     /**
      * Verifies a snapshot received from the leader, and syncs the snapshot and the membership to disk. Ratis 3.3.0 does
      * neither before it deletes the other snapshots and the whole log.
+     *
+     * @return the position of the snapshot's last entry
      */
-    public synchronized void acceptReceivedSnapshot() throws IOException {
+    public synchronized LogPosition acceptReceivedSnapshot() throws IOException {
         saveConfiguration();
-        incomingSnapshots().verifyAndSyncNewest();
+        return incomingSnapshots().verifyAndSyncNewest();
     }
 
     /**

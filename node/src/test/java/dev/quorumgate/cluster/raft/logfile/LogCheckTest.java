@@ -65,7 +65,7 @@ class LogCheckTest {
 
     /** The log ends with entry 15 of term 3. */
     @ParameterizedTest
-    @CsvSource({"2_3, true", "3_15, true", "3_16, false", "4_15, false", "4_12, false"})
+    @CsvSource({"2_3, true", "3_15, true", "3_16, false", "2_16, false", "4_15, false", "4_12, false"})
     void deletesLogOnlyIfSnapshotIsNewer(String snapshotPosition, boolean isKept) throws Exception {
         Files.createDirectories(logDirectory.resolveSibling("sm").resolve("snapshot." + snapshotPosition));
 

@@ -4,9 +4,11 @@ import static dev.quorumgate.cluster.raft.LocalCluster.TIMEOUT;
 import static dev.quorumgate.cluster.raft.LocalCluster.awaitResult;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.LocalCluster;
+import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
 import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.storage.directory.DataLayout;
@@ -51,6 +53,48 @@ class SnapshotCatchUpTest {
         cluster.stop(cluster.leader());
         cluster.push(); // the quorum needs the member that has caught up
         assertThat(cluster.readGroupCount(lagging)).isEqualTo(cluster.pushCount());
+    }
+
+    @Test
+    void formerLeaderDoesNotReplicateUncommittedEntriesBelowSnapshot() throws Exception {
+        Member former = cluster.leader();
+        List<Member> others = cluster.followers();
+        long uncommittedEnd = appendUncommittedEntries(former, others);
+        for (Member member : others) {
+            cluster.start(member);
+        }
+        cluster.push();
+        Member leader = cluster.leader();
+        Member lagging = others.get(others.get(0).equals(leader) ? 1 : 0);
+        cluster.awaitAllPushes(lagging);
+        long snapshotIndex = awaitResult(cluster.node(leader).compactLog(TIMEOUT));
+        assertThat(snapshotIndex).isLessThan(uncommittedEnd);
+        cluster.stop(lagging);
+        cluster.start(former);
+        cluster.push();
+        assertThat(cluster.statusOf(former).snapshotIndex()).isEqualTo(snapshotIndex);
+        awaitResult(cluster.node(leader).transferLeadership(former.id(), TIMEOUT));
+        cluster.push();
+
+        cluster.start(lagging);
+
+        assertThat(awaitResult(cluster.node(lagging).readLinearizable()).position())
+                .isEqualTo(awaitResult(cluster.node(leader).readLinearizable()).position());
+    }
+
+    /** Makes the leader append entries without a quorum, and stops all members. Returns the end of the leader's log. */
+    private long appendUncommittedEntries(Member leader, List<Member> followers) throws Exception {
+        for (Member follower : followers) {
+            cluster.stop(follower);
+        }
+        RaftNode node = cluster.node(leader);
+        long end = cluster.statusOf(leader).commitIndex() + 10;
+        for (int i = 0; i < 10; i++) {
+            node.appendBarrier();
+        }
+        await().until(() -> node.progress().orElseThrow().written().index() >= end);
+        cluster.stop(leader);
+        return end;
     }
 
     @Test
