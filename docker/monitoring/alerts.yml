@@ -156,8 +156,8 @@ groups:
         expr: max by (job, member) (quorumgate_alarm{kind="diverged"}) == 1
         labels: {severity: critical}
         annotations:
-          summary: The data on member {{ $labels.member }} differs from the majority's.
-          description: Scrapes of this member may return wrong values.
+          summary: The data on member {{ $labels.member }} differs from that of other members.
+          description: If a quorum agrees on other data, this member serves no reads. Otherwise, scrapes may return wrong values.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateDiverged.md'
       - alert: QuorumgateCorrupt
         expr: max by (job, member) (quorumgate_alarm{kind="corrupt"}) == 1

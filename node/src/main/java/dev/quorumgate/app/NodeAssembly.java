@@ -7,7 +7,6 @@ import dev.quorumgate.app.bootstrap.ClusterBootstrap;
 import dev.quorumgate.app.bootstrap.DataDirectoryCheck;
 import dev.quorumgate.app.bootstrap.InitialCatchUp;
 import dev.quorumgate.app.bootstrap.InitialRules;
-import dev.quorumgate.app.bootstrap.MembershipCheckingReader;
 import dev.quorumgate.app.bootstrap.PushgatewayTakeover;
 import dev.quorumgate.app.bootstrap.StartupGate;
 import dev.quorumgate.app.lifecycle.Closer;
@@ -21,6 +20,7 @@ import dev.quorumgate.app.lifecycle.WarmUp;
 import dev.quorumgate.app.logging.Logging;
 import dev.quorumgate.app.wiring.BindCheck;
 import dev.quorumgate.app.wiring.ExitNotice;
+import dev.quorumgate.app.wiring.GuardedReader;
 import dev.quorumgate.app.wiring.HeapFlagsCheck;
 import dev.quorumgate.app.wiring.HostDiagnosticsCollector;
 import dev.quorumgate.app.wiring.LeaderTasks;
@@ -264,20 +264,20 @@ final class NodeAssembly implements Closeable {
                 new NodeAlarms(config, healthState, node, client, files, supervisor, shutdownHook, monitors);
 
         StartupGate gate = new StartupGate(this::notReadyReason);
-        StateReader checkingReader = new MembershipCheckingReader(node, node.foreignMembership());
+        GuardedReader guardedReader = new GuardedReader(node);
         boolean isGated = storage.takeover().isPresent() || storage.awaitsRules();
         Supplier<StateView> provisionalView = () -> rulesFile
                 .filter(any -> storage.awaitsRules())
                 .map(InitialRules::provisionalView)
                 .orElseGet(node::latestView);
         StateReader reader = isGated
-                ? gate.wrap(checkingReader, provisionalView, config.scrape().timeout())
-                : checkingReader;
+                ? gate.wrap(guardedReader, provisionalView, config.scrape().timeout())
+                : guardedReader;
         CommandLog commands =
                 isGated ? gate.wrap(node.commandLog(), config.push().timeout()) : node.commandLog();
         supervisor
                 .readiness()
-                .setReadinessCheck(() -> node.foreignMembership()
+                .setReadinessCheck(() -> guardedReader
                         .rejectionReason()
                         .or(() -> node.fencingState().fencingReason()));
         return new Replication(node, channels, client, handshake, bootstrap, alarms, rulesSync, gate, reader, commands);
@@ -585,7 +585,7 @@ final class NodeAssembly implements Closeable {
                 () -> Math.min(config.otlp().senderBytes(), node.tableQuota().senderBytes()));
         metrics.registerLastBackupTime(lastBackup);
         metrics.registerDroppedLogLines(Logging::droppedLines);
-        metrics.registerJobMetrics(() -> JobProblems.of(node.latestView(), Instant.now()));
+        metrics.registerJobMetrics(() -> JobProblems.of(new GuardedReader(node).latestView(), Instant.now()));
         return metrics;
     }
 

@@ -155,22 +155,6 @@ class AdminServiceTest {
     }
 
     @Test
-    void verificationResultRaisesAndClearsDivergedAlarm() {
-        PeerServiceGrpc.newBlockingStub(channel)
-                .report(ReportRequest.newBuilder()
-                        .setClusterId(clusterId())
-                        .setPeerId("n1")
-                        .setHoldsTheSame(false)
-                        .setComparedIndex(1)
-                        .build());
-        assertThat(runCli("alarm list", 0)).anyMatch(line -> line.contains("DIVERGED"));
-
-        runCli("verify", 0);
-
-        assertThat(runCli("alarm list", 0)).noneMatch(line -> line.contains("DIVERGED"));
-    }
-
-    @Test
     void pushesListsAndDeletesGroup() {
         List<Label> labels = List.of(label("job", "shown"), label("zone", "eu"));
         PushReply dryRun = push(labels, "m 1\n", true);

@@ -1,5 +1,6 @@
 package dev.quorumgate.clustertests.harness;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -16,7 +17,7 @@ import java.util.stream.Collectors;
 /**
  * Owns the processes, networks and directories of one test, and releases them in reverse order when the test ends. Logs
  * are kept in {@code target/logs/TestClass/test}. Data is kept in {@code target/data/TestClass/test} only if the test
- * failed.
+ * failed. Any test fails if a node raises {@code DIVERGED} unexpectedly.
  */
 public final class TestRun implements AutoCloseable {
     private static final int LOG_TAIL_LINES = 25;
@@ -27,6 +28,7 @@ public final class TestRun implements AutoCloseable {
     private final Deque<Action> cleanups = new ArrayDeque<>();
     private final List<NodeProcess> nodes = new ArrayList<>();
     private boolean failed;
+    private boolean expectsDivergence;
 
     /** An action that may throw, such as a cleanup at the end of a test. */
     public interface Action {
@@ -104,6 +106,11 @@ public final class TestRun implements AutoCloseable {
         cleanups.push(cleanup);
     }
 
+    /** Allows nodes to raise {@code DIVERGED}. */
+    public void expectDivergence() {
+        expectsDivergence = true;
+    }
+
     /** Prints a test observation, and appends it to the file {@code notes} in the log directory. */
     public void logNote(String text) {
         System.out.println(name + ": " + text);
@@ -144,6 +151,13 @@ public final class TestRun implements AutoCloseable {
         }
         if (!failures.isEmpty()) {
             throw new IllegalStateException("the test left something behind: " + failures, failures.get(0));
+        }
+        if (!expectsDivergence) {
+            assertThat(nodes.stream()
+                            .flatMap(node -> node.log().lines().stream())
+                            .filter(line -> line.contains("alarm=DIVERGED")))
+                    .as("divergence in %s", logs)
+                    .isEmpty();
         }
         if (!failed) {
             Directories.delete(data);

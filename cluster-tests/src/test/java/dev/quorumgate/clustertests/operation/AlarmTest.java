@@ -11,15 +11,10 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.machine.FaultyDisks;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import dev.quorumgate.clustertests.storage.FileCorruption;
-import dev.quorumgate.clustertests.storage.LogSegment;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import dev.quorumgate.clustertests.storage.WrongValue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -36,8 +31,6 @@ class AlarmTest {
     private static final int NOT_FOUND = 3;
     private static final int REFUSED = 6;
     private static final int DEGRADED = 9;
-
-    static final double VALUE = 1234567;
 
     @Tag("long")
     @Test
@@ -133,18 +126,10 @@ class AlarmTest {
         TestCluster cluster =
                 run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
         ClusterNode divergedNode = cluster.followers().get(0);
-        assertThat(cluster.leader()
-                        .gateway()
-                        .push("/job/a", "m " + VALUE + "\n")
-                        .status())
-                .isEqualTo(200);
-        cluster.awaitEqualStates();
+        WrongValue.pushRightValue(cluster);
         Cli cli = cluster.cli();
-        divergedNode.kill();
-        Path segment = FileCorruption.findNewestFile(divergedNode.storage().resolve("raft"), "log_inprogress_.*");
-        Files.write(segment, LogSegment.withLastEntry(Files.readAllBytes(segment), AlarmTest::withIncrementedValue));
-        divergedNode.start();
-        TestCluster.awaitReady(divergedNode);
+        WrongValue.restartWithWrongValue(run, divergedNode);
+        divergedNode.log().awaitMessage("alarm=DIVERGED");
 
         Cli.Result verify = cli.run("verify");
 
@@ -155,7 +140,6 @@ class AlarmTest {
         assertThat(rejectedClear.exitCode()).as(rejectedClear.toString()).isEqualTo(REFUSED);
         assertThat(rejectedClear.err()).contains("still exists");
 
-        cli.runChecked("drain", divergedNode.name());
         assertReplacementRepairs(run, cluster, divergedNode);
     }
 
@@ -164,10 +148,8 @@ class AlarmTest {
     void backupRepairsCorruptSnapshot(TestRun run) throws Exception {
         TestCluster cluster =
                 run.cluster().flags(TestCluster.LONG_ELECTION_TIMEOUT).start();
-        ClusterNode healthy = cluster.leader();
         ClusterNode corruptNode = cluster.followers().get(0);
-        healthy.gateway().push("/job/a", "m " + VALUE + "\n");
-        cluster.awaitEqualStates();
+        WrongValue.pushRightValue(cluster);
         Cli cli = cluster.cli();
         cli.runChecked("snapshot", "create");
         Path table = FileCorruption.findNewestFile(corruptNode.storage().resolve("raft"), ".*\\.sst");
@@ -197,25 +179,10 @@ class AlarmTest {
 
         assertThat(cli.runChecked("alarm", "list").out()).doesNotContain("CORRUPT", "DIVERGED");
         TestCluster.awaitReady(fresh);
-        assertThat(fresh.gateway().scrapePushed().text()).contains("m{instance=\"\",job=\"a\"} 1.234567e+06\n");
+        assertThat(fresh.gateway().scrapePushed().text()).contains(WrongValue.RIGHT_SAMPLE);
     }
 
     private static void assertAlarm(Cli cli, String member, String kind) throws Exception {
         assertThat(cli.runChecked("alarm", "list").out()).containsPattern(member + " +" + kind + " ");
-    }
-
-    /** Returns a copy of a push's log entry in which {@link #VALUE} is incremented by 1. */
-    static LogEntryProto withIncrementedValue(LogEntryProto entry) {
-        StateMachineLogEntryProto command = entry.getStateMachineLogEntry();
-        byte[] data = command.getLogData().toByteArray();
-        ByteBuffer values = ByteBuffer.wrap(data).order(ByteOrder.LITTLE_ENDIAN);
-        int offset = 0;
-        while (values.getDouble(offset) != VALUE) {
-            offset++;
-        }
-        values.putDouble(offset, VALUE + 1);
-        return entry.toBuilder()
-                .setStateMachineLogEntry(command.toBuilder().setLogData(ByteString.copyFrom(data)))
-                .build();
     }
 }

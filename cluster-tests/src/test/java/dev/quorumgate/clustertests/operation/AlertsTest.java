@@ -21,7 +21,7 @@ import dev.quorumgate.clustertests.harness.shipped.Dashboard;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
 import dev.quorumgate.clustertests.storage.FileCorruption;
-import dev.quorumgate.clustertests.storage.LogSegment;
+import dev.quorumgate.clustertests.storage.WrongValue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -230,23 +230,14 @@ class AlertsTest {
     void alertsOnCorruptAndDivergedMembers(TestRun run) throws Exception {
         ComposedCluster compose = ComposedCluster.start(run);
         TestCluster cluster = compose.cluster();
-        assertThat(cluster.leader()
-                        .gateway()
-                        .push("/job/a", "m " + AlarmTest.VALUE + "\n")
-                        .status())
-                .isEqualTo(200);
-        cluster.awaitEqualStates();
+        WrongValue.pushRightValue(cluster);
         ClusterNode divergedNode = cluster.followers().get(0);
         ClusterNode corruptNode = cluster.followers().get(1);
-        divergedNode.kill();
-        Path segment = FileCorruption.findNewestFile(divergedNode.storage().resolve("raft"), "log_inprogress_.*");
-        Files.write(segment, LogSegment.withLastEntry(Files.readAllBytes(segment), AlarmTest::withIncrementedValue));
-        divergedNode.start();
-        TestCluster.awaitReady(divergedNode);
+        WrongValue.restartWithWrongValue(run, divergedNode);
+        divergedNode.log().awaitMessage("alarm=DIVERGED");
         MonitoredCluster monitored = MonitoredCluster.start(compose, AlertRules.load());
         Cli cli = cluster.cli();
 
-        assertThat(cli.run("verify").exitCode()).isEqualTo(1);
         cli.runChecked("snapshot", "create");
         Path table = FileCorruption.findNewestFile(corruptNode.storage().resolve("raft"), ".*\\.sst");
         FileCorruption.invertByte(table, Files.size(table) / 3);

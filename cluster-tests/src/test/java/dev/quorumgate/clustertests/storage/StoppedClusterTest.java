@@ -15,10 +15,8 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,7 +29,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>Method: start the data directories from {@code record-stopped} at the recorded addresses. The snapshot of n3
  * already differs from its peers in one group's timestamps and in one total, because the members disagreed on the
- * outcome of one push.
+ * outcome of one push. It must therefore stop serving.
  */
 @ClusterTest
 class StoppedClusterTest {
@@ -44,12 +42,16 @@ class StoppedClusterTest {
     void startsAndServesAcknowledgedPushes(TestRun run) throws Exception {
         TestCluster cluster = unpackRecordedCluster(run);
 
+        run.expectDivergence();
         cluster.startAll();
-        cluster.awaitAllReady();
+        cluster.node("n3").log().awaitMessage("alarm=DIVERGED");
+        assertThat(cluster.node("n3").gateway().scrapePushed().status()).isEqualTo(503);
+        assertThat(cluster.node("n3").process().stop()).isZero();
+        cluster.runningNodes().forEach(TestCluster::awaitReady);
 
         Map<String, Double> before = parseComparableSamples(Files.readString(RECORDING.resolve("n1-scrape.txt")));
         assertThat(before).isNotEmpty();
-        assertThat(assertSameSamplesOnAllNodes(cluster)).containsAllEntriesOf(before);
+        assertThat(assertSameSamplesOnRunningNodes(cluster)).containsAllEntriesOf(before);
 
         Gateway gateway = cluster.node("n1").gateway();
         Response retried = gateway.pushAdd("/job/b", "runs_total{instance=\"h1\"} 5\n");
@@ -59,20 +61,12 @@ class StoppedClusterTest {
         assertThat(Exposition.parse(gateway.scrapePushed().text()).samples())
                 .as("the three acknowledged pushes")
                 .containsEntry(TOTAL, 11.0);
-        assertThat(assertSameSamplesOnAllNodes(cluster)).containsEntry("done_total{instance=\"h1\",job=\"sum\"}", 3.0);
-
-        assertThat(cluster.node("n3").process().stop()).isZero();
-        cluster.awaitEqualStates();
+        assertThat(assertSameSamplesOnRunningNodes(cluster))
+                .containsEntry("done_total{instance=\"h1\",job=\"sum\"}", 3.0);
     }
 
-    private static Map<String, Double> assertSameSamplesOnAllNodes(TestCluster cluster) throws Exception {
-        Set<Map<String, Double>> distinctSamples = new HashSet<>();
-        for (ClusterNode node : cluster.allNodes()) {
-            distinctSamples.add(
-                    parseComparableSamples(node.gateway().scrapePushed().text()));
-        }
-        assertThat(distinctSamples).hasSize(1);
-        return distinctSamples.iterator().next();
+    private static Map<String, Double> assertSameSamplesOnRunningNodes(TestCluster cluster) {
+        return parseComparableSamples(cluster.awaitEqualStates().text());
     }
 
     /**

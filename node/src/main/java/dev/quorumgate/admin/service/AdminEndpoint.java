@@ -145,7 +145,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         drains = new DrainCalls(admin);
         snapshots = new SnapshotCalls(admin, forwarder);
         verifier = new ReplicaVerifier(admin);
-        alarms = new AlarmCalls(admin, forwarder, verifier);
+        alarms = new AlarmCalls(admin, forwarder);
         NameRules names = pushService.settings().nameRules();
         groups = new GroupCalls(admin, reader, deletions, names);
         series = new SeriesCalls(reader, deletions, names);

@@ -19,12 +19,10 @@ import dev.quorumgate.proto.admin.ClearAlarmsRequest;
 final class AlarmCalls {
     private final ClusterAdmin admin;
     private final CallForwarder forwarder;
-    private final ReplicaVerifier verifier;
 
-    AlarmCalls(ClusterAdmin admin, CallForwarder forwarder, ReplicaVerifier verifier) {
+    AlarmCalls(ClusterAdmin admin, CallForwarder forwarder) {
         this.admin = admin;
         this.forwarder = forwarder;
-        this.verifier = verifier;
     }
 
     ClearAlarmsReply clear(ClearAlarmsRequest request, CallDeadline deadline) throws Exception {
@@ -32,12 +30,6 @@ final class AlarmCalls {
             return clearLocalAlarms(request);
         }
         ClusterView view = MemberPoll.collectReports(admin, deadline);
-        boolean needsComparison = view.reports().values().stream()
-                .flatMap(report -> report.alarms().stream())
-                .anyMatch(alarm -> alarm.kind() == Alarm.Kind.DIVERGED && matchesRequest(alarm, request));
-        if (needsComparison && !request.getDryRun()) {
-            verifier.run(1, deadline); // a member that matches the majority clears the alarm
-        }
         ClearAlarmsReply.Builder reply = ClearAlarmsReply.newBuilder();
         for (Member member : view.configuration().allMembers()) {
             if (member.id().equals(admin.self().id())) {
@@ -54,7 +46,7 @@ final class AlarmCalls {
             }
         }
         boolean isFiltered = !request.getMember().isEmpty() || request.getKind() != AlarmKind.ALARM_KIND_UNSPECIFIED;
-        if (isFiltered && reply.getClearedCount() + reply.getRemainingCount() == 0 && !needsComparison) {
+        if (isFiltered && reply.getClearedCount() + reply.getRemainingCount() == 0) {
             throw GrpcErrors.notFound("there is no such alarm; see: quorumgate alarm list");
         }
         return reply.build();

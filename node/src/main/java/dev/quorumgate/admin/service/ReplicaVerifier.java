@@ -16,9 +16,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -95,29 +93,11 @@ final class ReplicaVerifier {
                         .distinct()
                         .count()
                 > 1;
-        sendResults(reply, comparable, index);
         if (hashesDiffer) {
             addDifferences(reply, members, comparable, differencesMax, deadline);
         }
         return reply.setEqual(!hashesDiffer && comparable.size() == members.size())
                 .build();
-    }
-
-    /**
-     * Notifies each compared member whether its data matches the majority's, so that the member raises or clears its
-     * alarm.
-     */
-    private void sendResults(VerifyReply.Builder reply, List<Member> compared, long index) {
-        Map<String, Long> hashes = reply.getMembersList().stream()
-                .filter(row -> row.getProblem().isEmpty())
-                .collect(Collectors.toMap(VerifyReply.Member::getName, VerifyReply.Member::getStateHash));
-        for (Member member : compared) {
-            Long memberHash = hashes.get(member.name());
-            long matchCount = hashes.values().stream()
-                    .filter(hash -> hash.equals(memberHash))
-                    .count();
-            admin.sendVerificationResult(member, matchCount * 2 > compared.size(), index);
-        }
     }
 
     private static String describeMissingHash(ClusterView view, NodeId id, long index) {

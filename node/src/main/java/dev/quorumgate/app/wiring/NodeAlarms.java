@@ -5,6 +5,7 @@ import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.Supervisor;
 import dev.quorumgate.cluster.alarms.AlarmRegistry;
 import dev.quorumgate.cluster.alarms.DiskSpaceMonitor;
+import dev.quorumgate.cluster.alarms.DivergenceMonitor;
 import dev.quorumgate.cluster.alarms.FsyncMonitor;
 import dev.quorumgate.cluster.alarms.HeapMonitor;
 import dev.quorumgate.cluster.alarms.HeapUsage;
@@ -32,6 +33,7 @@ import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.server.ReadMemoryBudget;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.TableQuota;
+import dev.quorumgate.storage.directory.DataLayout;
 import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.time.Clock;
@@ -118,6 +120,8 @@ public final class NodeAlarms implements PeerNotifications {
         fsyncMonitor = monitors.register("sync watch", FsyncMonitor.start(node::statistics, nodeName, registry));
         leaderMonitor = new LeaderMonitor(node.id(), registry, config.raft().electionTimeout(), System::nanoTime);
         supervisor.readiness().setHealthCheck(leaderMonitor::unhealthyReason);
+        DivergenceMonitor divergenceMonitor = new DivergenceMonitor(
+                node.id(), DataLayout.divergedFile(config.storage()), registry, node::setDivergence, System::nanoTime);
 
         SingleThreadExecutor thread = monitors.register("leader's round", new SingleThreadExecutor("leader-round"));
         ClusterPeers cluster = new RaftClusterPeers(node, peers, supervisor.readiness(), diskMonitor);
@@ -133,6 +137,7 @@ public final class NodeAlarms implements PeerNotifications {
                 return false;
             }
             leaderMonitor.check(local, others);
+            divergenceMonitor.check(node.stateHashes(), local.members(), others);
             return controlLoop.onStatusUpdate(local, others, fresh);
         };
         ReportPoller poller = new ReportPoller(cluster, reports, listener, Clock.systemUTC(), thread::run);
@@ -210,20 +215,6 @@ public final class NodeAlarms implements PeerNotifications {
         foreignMembership.recordRequest(clusterId, peerId);
     }
 
-    @Override
-    public void onVerificationResult(boolean isSame, long index) {
-        if (isSame) {
-            registry.clear(Alarm.Kind.DIVERGED, nodeName);
-        } else {
-            registry.raise(
-                    Alarm.Kind.DIVERGED,
-                    nodeName,
-                    "at log index " + index
-                            + " its data differs from the majority of the members; remove it from the load balancer,"
-                            + " keep its data for analysis, and replace it: quorumgate member replace");
-        }
-    }
-
     /** Raises an alarm while the snapshot is damaged, which would make the next startup fail. */
     private void checkSnapshot() {
         raiseOrClear(
@@ -243,11 +234,10 @@ public final class NodeAlarms implements PeerNotifications {
                 node.takeSnapshot(SNAPSHOT_TIMEOUT)
                         .handle((index, failure) -> failure == null)
                         .join();
-            case DIVERGED -> false; // decided by the next replica comparison
             case SLOW_DISK -> fsyncMonitor.isLatencyAcceptable();
             case NOMEMORY -> heapMonitor.hasHeadroom();
             case BAD_CONFIG -> fileProblem.get().isEmpty();
-            case NO_LEADER, TWO_LEADERS, IMPAIRED -> false; // decided by the next periodic check
+            case DIVERGED, NO_LEADER, TWO_LEADERS, IMPAIRED -> false; // decided by the next periodic check
         };
         if (isResolved && !dryRun) {
             registry.clear(alarm.kind(), alarm.member());

@@ -16,6 +16,7 @@ import java.io.OutputStream;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,7 +66,11 @@ public final class NodeBackups implements BackupSource {
         }
     }
 
-    private void awaitAcknowledgedWrites() throws NoQuorumException, InterruptedException {
+    private void awaitAcknowledgedWrites() throws NodeException, InterruptedException {
+        Optional<String> divergence = raft.divergence();
+        if (divergence.isPresent()) {
+            throw new NodeException(divergence.get() + "; back up another member");
+        }
         try {
             raft.readLinearizable().get();
         } catch (ExecutionException e) {

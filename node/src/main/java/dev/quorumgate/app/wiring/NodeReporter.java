@@ -112,6 +112,8 @@ public final class NodeReporter {
                 .addAllUnreachable(node.fencingState().unreachable().stream()
                         .map(NodeId::toString)
                         .toList())
+                .putAllStateHashes(node.stateHashes())
+                .setDiverged(node.divergence().isPresent())
                 .setSyncMillis(node.fencingState().syncLatency().toMillis())
                 .setElectionTimeoutMillis(node.settings().electionTimeout().toMillis())
                 .setTakingOver(readiness.isTakingOver())

@@ -40,7 +40,7 @@ final class RaftClusterPeers implements ClusterPeers {
                         .map(RaftStatus::term)
                         .orElse(0L),
                 node.followers(),
-                readiness.isDrained(),
+                readiness.isDrained() || node.divergence().isPresent(),
                 node.fencingState().isFenced(),
                 node.recordedLogFormat(),
                 Duration.between(

@@ -131,7 +131,9 @@ public final class ScheduledBackups {
             recordFailure(FileFailure.describe(e));
         } catch (NoQuorumException e) {
             recordFailure("no quorum confirms that this node is up to date");
-        } catch (NodeException | RuntimeException | OutOfMemoryError e) {
+        } catch (NodeException e) {
+            recordFailure(String.valueOf(e.getMessage()));
+        } catch (RuntimeException | OutOfMemoryError e) {
             recordFailure(e.toString());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

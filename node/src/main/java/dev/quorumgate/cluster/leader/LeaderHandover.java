@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership if this node is drained, if it cannot repair its snapshot, or if another voter can reach a
+ * Transfers leadership if this node is drained or diverged, if it cannot repair its snapshot, or if another voter can reach a
  * member that this node cannot.
  *
  * <p>The successor is the first voter of the {@link SuccessorRanking} that replicates and is ready. A voter whose link
@@ -61,20 +61,20 @@ final class LeaderHandover {
         if (isInProgress || nextAttemptNanos - nanoTime.getAsLong() > 0) {
             return;
         }
-        boolean isDrained = local.isDrained();
+        boolean isOutOfService = local.isOutOfService();
         ClusterView view = ClusterView.of(
                 local.members(),
                 voters.stream().filter(leaderTerm::hasRecentReport).flatMap(voter -> voter.recentReport().stream()));
         SuccessorRanking.rank(view, local.self(), local.followers()).stream()
                 .filter(view::isReplicating)
                 .flatMap(id -> view.reportOf(id).stream())
-                .filter(voter -> isDrained || !voter.hasAlarm(Alarm.Kind.CORRUPT))
-                .filter(voter -> isDrained
+                .filter(voter -> isOutOfService || !voter.hasAlarm(Alarm.Kind.CORRUPT))
+                .filter(voter -> isOutOfService
                         || isCorrupt
                         || voters.stream().anyMatch(other -> canReachPartitionedMember(voter, other, leaderTerm)))
                 .filter(voter -> voter.isReady() && voter.impairmentReason().isEmpty())
                 .findFirst()
-                .ifPresent(successor -> transferTo(successor.self().id(), isDrained || isCorrupt));
+                .ifPresent(successor -> transferTo(successor.self().id(), isOutOfService || isCorrupt));
     }
 
     /**
@@ -88,9 +88,9 @@ final class LeaderHandover {
                 && !other.isLeaderless();
     }
 
-    private void transferTo(NodeId successor, boolean isDrainedOrCorrupt) {
+    private void transferTo(NodeId successor, boolean isUnfit) {
         isInProgress = true;
-        String message = "transferring leadership" + (isDrainedOrCorrupt ? "" : " to a node that reaches more members");
+        String message = "transferring leadership" + (isUnfit ? "" : " to a node that reaches more members");
         Futures.whenDone(
                 peers.transferLeadership(successor, TIMEOUT),
                 (ignored, failure) -> thread.execute(() -> {

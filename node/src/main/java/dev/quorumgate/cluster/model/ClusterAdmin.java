@@ -87,12 +87,6 @@ public interface ClusterAdmin {
     StopPermission stopPermission();
 
     /**
-     * Notifies a member, which may be this node, whether its data matches the majority's at the given log index.
-     * Failures are only logged.
-     */
-    void sendVerificationResult(Member member, boolean matchesMajority, long index);
-
-    /**
      * Rechecks a local alarm, and returns whether its cause is resolved. Clears a resolved alarm unless this is a dry
      * run.
      */

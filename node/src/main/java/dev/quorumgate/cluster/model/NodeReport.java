@@ -99,6 +99,16 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
         return alarms().stream().anyMatch(alarm -> alarm.kind() == kind);
     }
 
+    /** Returns the node's state hash at a log index, or empty if the index is not among its samples. */
+    public Optional<Long> stateHashAt(long index) {
+        return Optional.ofNullable(message.getStateHashesMap().get(index));
+    }
+
+    /** Returns whether the node's data differs from that of a quorum. */
+    public boolean isDiverged() {
+        return message.getDiverged();
+    }
+
     public boolean isDrained() {
         return message.getDrained();
     }

@@ -188,9 +188,6 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
                 parseOrReject(() -> NodeId.of(request.getExiting()), observer)
                         .ifPresent(member -> notifications.onMemberExiting(member, request.getExitReason()));
             }
-            if (request.hasHoldsTheSame()) {
-                notifications.onVerificationResult(request.getHoldsTheSame(), request.getComparedIndex());
-            }
             Futures.whenDone(
                     reports.reportWhenApplied(
                             request.getAppliedIndex(), request.getWithRefusedPushes(), remainingTimeout()),

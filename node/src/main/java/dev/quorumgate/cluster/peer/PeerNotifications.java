@@ -7,12 +7,6 @@ public interface PeerNotifications {
     /** Called when the leader of {@code term} announces whether it rejects pushes for lack of space. */
     void onPushAdmissionDecision(boolean refused, long term);
 
-    /**
-     * Called when a replica verification has determined whether this node's data matches the majority's at the given
-     * log index.
-     */
-    void onVerificationResult(boolean matchesMajority, long index);
-
     /** Called when a member is about to exit because of a fault. */
     void onMemberExiting(NodeId member, String reason);
 

@@ -31,6 +31,7 @@ public final class DataLayout {
     private static final String TAKEOVER = "takeover";
     private static final String RULES_PENDING = "rules-pending";
     private static final String LAST_BACKUP = "last-backup";
+    private static final String DIVERGED = "diverged";
     private static final String LIVE = "live";
     private static final String PINS = "pins";
     private static final String REMOVED = "removed";
@@ -45,6 +46,7 @@ public final class DataLayout {
             TAKEOVER,
             RULES_PENDING,
             LAST_BACKUP,
+            DIVERGED,
             RAFT,
             LOST_AND_FOUND,
             LIVE,
@@ -58,7 +60,7 @@ public final class DataLayout {
      * first.
      */
     public static List<Path> dataPaths(Path dataDirectory) {
-        return Stream.of(RAFT, MEMBERS, FLAGS, TAKEOVER, RULES_PENDING, LAST_BACKUP, LIVE, PINS, REMOVED)
+        return Stream.of(RAFT, MEMBERS, FLAGS, TAKEOVER, RULES_PENDING, LAST_BACKUP, DIVERGED, LIVE, PINS, REMOVED)
                 .map(dataDirectory::resolve)
                 .toList();
     }
@@ -126,6 +128,11 @@ public final class DataLayout {
     /** Returns the file that records the time of this node's last backup. */
     public static Path lastBackupFile(Path dataDirectory) {
         return dataDirectory.resolve(LAST_BACKUP);
+    }
+
+    /** Returns the file that exists while this node's data is known to differ from a quorum's. */
+    public static Path divergedFile(Path dataDirectory) {
+        return dataDirectory.resolve(DIVERGED);
     }
 
     /** Returns the file that exists until a new node's {@code --rules.file} applies. */

@@ -44,7 +44,6 @@ public class FakeCluster implements ClusterAdmin {
     private final Map<String, StopPermission> permissions = new TreeMap<>();
 
     /** The verification result sent to each member: true if the member's state matches the majority's. */
-    final Map<String, Boolean> comparisonResults = new TreeMap<>();
 
     /**
      * The number of upcoming reports in which another node's barrier entry has superseded this node's barrier entry.
@@ -89,11 +88,6 @@ public class FakeCluster implements ClusterAdmin {
             throw new IOException(member.name() + " does not keep what it had at log index " + logIndex);
         }
         return storedDigests(member).iterator();
-    }
-
-    @Override
-    public void sendVerificationResult(Member member, boolean matchesMajority, long logIndex) {
-        comparisonResults.put(member.name(), matchesMajority);
     }
 
     private List<GroupDigest> storedDigests(Member member) {

@@ -40,7 +40,6 @@ class ReplicaVerifierTest {
 
         assertThat(reply.getEqual()).isTrue();
         assertThat(reply.getDifferencesList()).isEmpty();
-        assertThat(cluster.comparisonResults).isEqualTo(Map.of("n1", true, "n2", true, "n3", true));
     }
 
     @Test
@@ -55,7 +54,6 @@ class ReplicaVerifierTest {
         assertThat(reply.getDifferencesList())
                 .extracting(each -> each.getGroup() + each.getHashesList())
                 .containsExactly("{job=\"b\"}[2, 2, 9]", "{job=\"c\"}[0, 0, 3]", "{job=\"d\"}[4, 4, 0]");
-        assertThat(cluster.comparisonResults).isEqualTo(Map.of("n1", true, "n2", true, "n3", false));
         assertThat(verify(1).getDifferencesList()).hasSize(1);
     }
 

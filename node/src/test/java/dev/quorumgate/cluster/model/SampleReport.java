@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Builds a node's status report for tests. By default, the cluster has three voters and one non-voter, and n2 is the
@@ -90,6 +91,16 @@ public final class SampleReport {
 
     public SampleReport withUnreachablePeer(String member) {
         message.addUnreachable(member);
+        return this;
+    }
+
+    public SampleReport stateHashes(Map<Long, Long> hashes) {
+        message.putAllStateHashes(hashes);
+        return this;
+    }
+
+    public SampleReport markDiverged() {
+        message.setDiverged(true);
         return this;
     }
 

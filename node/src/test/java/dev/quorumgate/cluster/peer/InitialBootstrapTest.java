@@ -93,9 +93,6 @@ class InitialBootstrapTest {
                         public void onPushAdmissionDecision(boolean refused, long term) {}
 
                         @Override
-                        public void onVerificationResult(boolean hasSameState, long index) {}
-
-                        @Override
                         public void onLeaderlessMember(NodeId id) {}
 
                         @Override

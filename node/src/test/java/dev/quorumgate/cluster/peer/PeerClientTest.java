@@ -28,8 +28,8 @@ class PeerClientTest {
     private final CompletableFuture<StreamObserver<?>> receivedCall = new CompletableFuture<>();
 
     @Test
-    void verificationResultRpcSurvivesCallerCancellation() throws Exception {
-        assertSurvivesCancellation((client, peer) -> client.sendVerificationResult(peer, true, 7, TIMEOUT));
+    void reportRequestSurvivesCallerCancellation() throws Exception {
+        assertSurvivesCancellation((client, peer) -> client.fetchReport(peer, 0, TIMEOUT));
     }
 
     /** One quorum check serves all waiting reads, and may start on the thread of a read that is finishing. */

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -64,6 +65,7 @@ public final class SnapshotStorage implements StateMachineStorage, BoundedAppend
 
     private volatile @Nullable SnapshotInfo newest;
     private volatile OptionalLong newestMillis = OptionalLong.empty();
+    private volatile BooleanSupplier isWithholding = () -> false;
     private volatile long previousIndex = RaftLog.INVALID_LOG_INDEX;
 
     /** The {@link System#nanoTime} at which each snapshot was last read for sending to another member. */
@@ -248,6 +250,16 @@ public final class SnapshotStorage implements StateMachineStorage, BoundedAppend
         }
         WorkingCopy.create(newestDirectory, target);
         return new CopyInfo(newestDirectory.get(), newestIndex(), newestSize.get());
+    }
+
+    /** Sends no snapshot to other members while the condition holds. */
+    public void withholdWhile(BooleanSupplier condition) {
+        isWithholding = condition;
+    }
+
+    @Override
+    public boolean isWithholding() {
+        return isWithholding.getAsBoolean();
     }
 
     /** Records the cluster membership, which snapshots do not contain. */

@@ -98,6 +98,24 @@ class SnapshotCatchUpTest {
     }
 
     @Test
+    void divergedLeaderSendsNoSnapshot() throws Exception {
+        Member lagging = cluster.follower();
+        cluster.stop(lagging);
+        long snapshotIndex =
+                pushAndCompactLog(cluster.members().withoutMember(lagging).allMembers());
+        RaftNode leader = cluster.node(cluster.leader());
+        leader.setDivergence(Optional.of("test"));
+
+        cluster.start(lagging);
+
+        await().until(() -> cluster.node(lagging).leader().isPresent());
+        await().during(LocalCluster.ELECTION_TIMEOUT)
+                .until(() -> cluster.statusOf(lagging).snapshotIndex() < snapshotIndex);
+        leader.setDivergence(Optional.empty());
+        cluster.awaitAllPushes(lagging);
+    }
+
+    @Test
     void corruptSnapshotIsDiscardedByFollowerAndRepairedByLeader() throws Exception {
         Member lagging = cluster.follower();
         cluster.stop(lagging);
