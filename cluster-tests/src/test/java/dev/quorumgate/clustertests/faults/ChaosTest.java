@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Goal: all guarantees hold through successive faults on random nodes. No push to a node with a quorum fails, no
- * acknowledged push is lost, no scrape is incorrect, and the nodes converge.
+ * acknowledged push is lost, no scrape is incorrect, and the nodes never diverge.
  *
  * <p>Method: injects a seeded sequence of {@link FaultInjector}, and heals each before the next. One workload pushes to
  * the nodes that have a quorum, another pushes to all nodes, and all nodes are scraped. {@code -Dchaos.seed=N} repeats
@@ -41,6 +41,12 @@ class ChaosTest {
     private static final int PUSHES_PER_FAULT_MAX = 600;
     private static final int DISK_MEGABYTES = 512;
     private static final List<FaultInjector.Kind> KINDS = List.copyOf(EnumSet.allOf(FaultInjector.Kind.class));
+
+    /** The faults that start each run, because a run of a few minutes has no time for every kind. */
+    private static final List<FaultInjector.Kind> FIRST_KINDS = List.of(
+            FaultInjector.Kind.SNAPSHOT_FOR_FORMER_LEADER,
+            FaultInjector.Kind.PURGE_AFTER_ELECTION,
+            FaultInjector.Kind.CUT_LINK);
 
     @Tag("long")
     @Timeout(value = 7, unit = TimeUnit.DAYS)
@@ -76,13 +82,23 @@ class ChaosTest {
         run.addCleanup(shortRuns::close);
         Map<FaultInjector.Kind, Integer> counts = new EnumMap<>(FaultInjector.Kind.class);
 
-        while (Instant.now().isBefore(end)) {
-            FaultInjector.Kind kind = KINDS.get(random.nextInt(KINDS.size()));
+        for (int i = 0; Instant.now().isBefore(end); i++) {
+            FaultInjector.Kind kind =
+                    i < FIRST_KINDS.size() ? FIRST_KINDS.get(i) : KINDS.get(random.nextInt(KINDS.size()));
             ClusterNode victim =
                     cluster.allNodes().get(random.nextInt(cluster.allNodes().size()));
             int faultPushes = random.nextInt(PUSHES_PER_FAULT_MAX);
             run.logNote(Instant.now() + " " + kind + " " + victim);
-            if (kind.stopsAllPushes()) {
+            if (kind == FaultInjector.Kind.SNAPSHOT_FOR_FORMER_LEADER) {
+                quorumLoad.pause();
+                bestEffortLoad.pause();
+                shortRuns.pause();
+                faults.inject(kind, victim);
+                faults.heal();
+                shortRuns.resume();
+                bestEffortLoad.resume();
+                quorumLoad.resumeWithTargets(cluster.allNodes());
+            } else if (kind.stopsAllPushes()) {
                 quorumLoad.pause();
                 faults.inject(kind, victim);
                 faults.heal();
@@ -106,5 +122,6 @@ class ChaosTest {
 
         run.logNote("faults: " + counts + "; runs with an export and a ping: " + shortRuns.finish());
         scenario.stopAndVerify();
+        cluster.cli().runChecked("verify");
     }
 }

@@ -70,7 +70,9 @@ final class FaultInjector {
         EXCHANGED_ADDRESSES,
         FULL_HEAPS,
         LARGE_DELETION,
-        LARGE_EXPIRY;
+        LARGE_EXPIRY,
+        PURGE_AFTER_ELECTION,
+        SNAPSHOT_FOR_FORMER_LEADER;
 
         /** Returns true if no node can accept pushes during the fault. */
         boolean stopsAllPushes() {
@@ -84,7 +86,14 @@ final class FaultInjector {
 
         /** Returns true if the affected node can still accept pushes. */
         boolean canVictimAcceptPushes() {
-            return EnumSet.of(CUT_LINK, UNEQUAL_DISKS, SLOW_MACHINE, SLOW_LINK, LARGE_PUSHES, LARGE_EXPIRY)
+            return EnumSet.of(
+                            CUT_LINK,
+                            UNEQUAL_DISKS,
+                            SLOW_MACHINE,
+                            SLOW_LINK,
+                            LARGE_PUSHES,
+                            LARGE_EXPIRY,
+                            PURGE_AFTER_ELECTION)
                     .contains(this);
         }
     }
@@ -171,6 +180,8 @@ final class FaultInjector {
             case FULL_HEAPS -> DataFaults.fillHeaps(cluster, victim);
             case LARGE_DELETION -> DataFaults.killDuringDeletion(cluster, victim);
             case LARGE_EXPIRY -> DataFaults.expireManyGroups(cluster, victim);
+            case PURGE_AFTER_ELECTION -> SnapshotFaults.purgeAfterElection(cluster);
+            case SNAPSHOT_FOR_FORMER_LEADER -> SnapshotFaults.sendSnapshotToFormerLeader(run, cluster);
         };
     }
 

@@ -122,6 +122,7 @@ public final class PushLoad {
     /** Stops the clients, and waits for in-flight pushes to complete. */
     public void stop() throws InterruptedException {
         isStopping = true;
+        resume(); // a test may fail while the load is paused
         for (Thread thread : threads) {
             thread.join();
         }
@@ -146,7 +147,9 @@ public final class PushLoad {
                 while (!isStopping) {
                     permits.acquire();
                     try {
-                        pushOnce(pushCount % GROUPS_PER_CLIENT, targets.get(pushCount % targets.size()));
+                        if (!isStopping) {
+                            pushOnce(pushCount % GROUPS_PER_CLIENT, targets.get(pushCount % targets.size()));
+                        }
                     } finally {
                         permits.release();
                     }

@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
@@ -32,6 +33,7 @@ public final class ShortRuns implements AutoCloseable {
     private final List<Gateway> nodes;
     private final ExecutorService threads = Executors.newFixedThreadPool(HOSTS);
     private final List<Future<Integer>> hosts = new ArrayList<>();
+    private final Semaphore permits = new Semaphore(HOSTS, true);
     private volatile boolean isStopping;
 
     public ShortRuns(List<Gateway> nodes) {
@@ -39,15 +41,29 @@ public final class ShortRuns implements AutoCloseable {
         IntStream.range(0, HOSTS).forEach(host -> hosts.add(threads.submit(() -> simulateHost(host))));
     }
 
-    private int simulateHost(int host) {
+    private int simulateHost(int host) throws InterruptedException {
         Random random = new Random(host);
         int runs = 0;
         for (; !isStopping; runs++) {
             String id = UUID.randomUUID().toString();
-            sendUntilAcknowledged(random, "/v1/metrics", EXPORT.replace("ID", id));
-            sendUntilAcknowledged(random, "/ping/job/pinging/instance/h" + host + "/0?rid=" + id, "");
+            permits.acquire();
+            try {
+                sendUntilAcknowledged(random, "/v1/metrics", EXPORT.replace("ID", id));
+                sendUntilAcknowledged(random, "/ping/job/pinging/instance/h" + host + "/0?rid=" + id, "");
+            } finally {
+                permits.release();
+            }
         }
         return runs;
+    }
+
+    /** Waits for the current runs to end, and starts no others until {@link #resume}. */
+    public void pause() throws InterruptedException {
+        permits.acquire(HOSTS);
+    }
+
+    public void resume() {
+        permits.release(HOSTS);
     }
 
     private void sendUntilAcknowledged(Random random, String path, String body) {
