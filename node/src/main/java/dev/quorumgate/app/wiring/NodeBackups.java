@@ -4,6 +4,7 @@ import dev.quorumgate.cluster.model.BackupSource;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
+import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
 import dev.quorumgate.state.view.StateView;
@@ -30,6 +31,9 @@ public final class NodeBackups implements BackupSource {
 
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
+    /** A snapshot reads the whole store, so a fixed timeout would fail every backup of a large store on a slow disk. */
+    private static final long READ_BYTES_PER_SECOND_MIN = 1 << 20;
+
     private final String nodeName;
     private final String version;
     private final RaftNode raft;
@@ -48,7 +52,8 @@ public final class NodeBackups implements BackupSource {
             awaitAcknowledgedWrites();
         }
         long startNanos = System.nanoTime();
-        try (PinnedSnapshot snapshot = raft.pinSnapshot(SNAPSHOT_TIMEOUT, allowStale)) {
+        try (PinnedSnapshot snapshot =
+                raft.pinSnapshot(allowStale ? SNAPSHOT_TIMEOUT : snapshotTimeout(), allowStale)) {
             BackupWriter writer = new BackupWriter(out, buildManifest(snapshot));
             RecordCursor records = snapshot.records();
             while (records.next()) {
@@ -64,6 +69,12 @@ public final class NodeBackups implements BackupSource {
                     .log("read a snapshot for a backup");
             return snapshot.groupCount();
         }
+    }
+
+    private Duration snapshotTimeout() {
+        long storeBytes =
+                raft.statistics().map(ReplicationStatistics::storeBytes).orElse(0L);
+        return SNAPSHOT_TIMEOUT.plusSeconds(storeBytes / READ_BYTES_PER_SECOND_MIN);
     }
 
     private void awaitAcknowledgedWrites() throws NodeException, InterruptedException {

@@ -31,7 +31,7 @@ public final class IncomingSnapshots {
     }
 
     /**
-     * Verifies and syncs the snapshot that has just been received, and deletes it on failure. Ratis checks only that
+     * Syncs and verifies the snapshot that has just been received, and deletes it on failure. Ratis checks only that
      * the files match the leader's files, which may themselves be corrupt.
      */
     synchronized LogPosition verifyAndSyncNewest() throws IOException {
@@ -40,8 +40,8 @@ public final class IncomingSnapshots {
             SnapshotDirectory snapshot = SnapshotDirectory.list(transfer).stream()
                     .findFirst()
                     .orElseThrow(() -> new IOException("it has no files"));
+            DurableFile.syncRecursively(directory); // first, so that the verification reads what the disk has stored
             ReadOnlyStore.verify(snapshot.path(), snapshot.position().index());
-            DurableFile.syncRecursively(directory);
             return snapshot.position();
         } catch (IOException e) {
             WorkingCopy.deleteRecursively(directory);

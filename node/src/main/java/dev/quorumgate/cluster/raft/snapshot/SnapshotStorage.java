@@ -1,8 +1,8 @@
 package dev.quorumgate.cluster.raft.snapshot;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import dev.quorumgate.cluster.raft.logfile.SnapshotRoot;
 import dev.quorumgate.cluster.model.LogPosition;
+import dev.quorumgate.cluster.raft.logfile.SnapshotRoot;
 import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
 import dev.quorumgate.cluster.raft.workaround.BoundedAppenders;
 import dev.quorumgate.cluster.raft.workaround.ConfigurationCopy;
