@@ -339,7 +339,8 @@ final class NodeAssembly implements Closeable {
         webUrl = buildWebUrl(http, replication.bootstrap().self());
         WarmUp warmUp = new WarmUp(services, JavaRuntime.ofThisProcess());
         warmUp.onNodeStarting();
-        components.register("leadership", () -> node.transferLeadershipOnShutdown(admin::recentReports));
+        node.setRecentReports(admin::recentReports);
+        components.register("leadership", node::transferLeadershipOnShutdown);
         return new Servers(http, admin, adminEndpoint, warmUp, ruleMetrics, schedule);
     }
 

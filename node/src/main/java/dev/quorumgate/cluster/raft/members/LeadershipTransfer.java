@@ -24,7 +24,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
@@ -54,10 +53,13 @@ public final class LeadershipTransfer implements AutoCloseable {
     private final RaftServer server;
     private final RatisDivision division;
     private final VotingPeriod votingPeriod;
+    private final Supplier<ClusterView> recentReports;
     private final ClientId clientId = ClientId.randomId();
     private final SingleThreadExecutor executor = new SingleThreadExecutor("leadership-transfer");
 
-    public LeadershipTransfer(RaftServer server, RatisDivision division, VotingPeriod votingPeriod) {
+    public LeadershipTransfer(
+            RaftServer server, RatisDivision division, VotingPeriod votingPeriod, Supplier<ClusterView> recentReports) {
+        this.recentReports = recentReports;
         this.votingPeriod = votingPeriod;
         this.server = server;
         this.division = division;
@@ -80,9 +82,9 @@ public final class LeadershipTransfer implements AutoCloseable {
                 });
     }
 
-    /** Transfers leadership to the most up-to-date voter. The future completes as for {@link #transfer}. */
+    /** Transfers leadership to the best candidate. The future completes as for {@link #transfer}. */
     private CompletableFuture<Member> transferToBestCandidate(Duration timeout) {
-        return rankCandidates(ClusterView.of(division.members(), Stream.empty())).stream()
+        return rankCandidates().stream()
                 .findFirst()
                 .map(candidate -> transfer(candidate, timeout))
                 .orElseGet(() -> CompletableFuture.failedFuture(
@@ -100,11 +102,11 @@ public final class LeadershipTransfer implements AutoCloseable {
      * Hands over leadership before shutdown if this node is the leader, trying each voter until a transfer succeeds.
      * Blocks the calling thread.
      */
-    public void transferBeforeShutdown(Supplier<ClusterView> members) {
+    public void transferBeforeShutdown() {
         if (!division.isReadyLeader()) {
             return;
         }
-        for (NodeId candidate : rankCandidates(members.get())) {
+        for (NodeId candidate : rankCandidates()) {
             if (!division.isReadyLeader()) {
                 return;
             }
@@ -130,9 +132,9 @@ public final class LeadershipTransfer implements AutoCloseable {
     }
 
     /** Returns the voters to which this leader replicates, best first. Ratis cannot transfer to any other. */
-    private List<NodeId> rankCandidates(ClusterView members) {
+    private List<NodeId> rankCandidates() {
         List<Follower> followers = division.followers();
-        return SuccessorRanking.rank(members, division.self(), followers).stream()
+        return SuccessorRanking.rank(recentReports.get(), division.self(), followers).stream()
                 .filter(id -> NodeReport.findFollower(followers, id).isPresent())
                 .toList();
     }

@@ -10,10 +10,12 @@ import com.google.common.util.concurrent.MoreExecutors;
 import dev.quorumgate.FreePorts;
 import dev.quorumgate.cluster.model.ChangeInProgressException;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.cluster.model.NotLeaderException;
 import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.cluster.raft.LocalCluster;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.TestSettings;
@@ -26,6 +28,7 @@ import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -220,21 +223,63 @@ class RatisMembershipTest {
         cluster.changeMembership(cluster.members().withNonVoter(cluster.startJoiningNode("n4")));
     }
 
+    @Test
+    void stalledLeaderTransfersLeadershipToVoterThatIsNotDrained() throws Exception {
+        Member nonVoter = cluster.startJoiningNode("n4");
+        cluster.changeMembership(cluster.members().withNonVoter(nonVoter));
+        Member stalled = cluster.leader();
+        Member drained = cluster.followers().get(0);
+        Member fit = cluster.followers().get(1);
+        ClusterView reports = ClusterView.of(
+                cluster.members(),
+                Stream.of(
+                        SampleReport.of(drained.name()).markDrained().build(),
+                        SampleReport.of(fit.name()).build()));
+        AtomicBoolean hasReadReports = new AtomicBoolean();
+        cluster.node(stalled).setRecentReports(() -> {
+            hasReadReports.set(true);
+            return reports;
+        });
+
+        removeLogAppender(cluster.node(stalled), nonVoter.id());
+
+        assertThat(await().atMost(TIMEOUT).until(cluster::leader, leader -> !leader.equals(stalled)))
+                .isEqualTo(fit);
+        assertThat(hasReadReports).as("the choice was no coincidence").isTrue();
+    }
+
+    /** Stops a member's log appender for good, as Ratis wrongly does after it has failed to add another member. */
+    private static void removeLogAppender(RaftNode leader, NodeId follower) throws ReflectiveOperationException {
+        Object state = leaderStateOf(leader);
+        Method remove = state.getClass().getDeclaredMethod("stopAndRemoveSenders", Collection.class);
+        remove.setAccessible(true);
+        remove.invoke(state, List.of(findLogAppender(state, follower).orElseThrow()));
+    }
+
     /**
      * Stops a member's log appender, as Ratis does when the next entry is deleted while being read. Returns false if
      * the member has no appender.
      */
     private static boolean tryStopLogAppender(RaftNode leader, NodeId follower) throws ReflectiveOperationException {
-        Object state =
-                ((AtomicReference<?>) readField(readField(ratisDivisionOf(leader), "role"), "leaderState")).get();
-        Method getAppenders = state.getClass().getDeclaredMethod("getLogAppenders");
+        Object state = leaderStateOf(leader);
+        Optional<LogAppender> found = findLogAppender(state, follower);
+        found.ifPresent(appender -> ((LeaderState) state).restart(appender));
+        return found.isPresent();
+    }
+
+    private static Optional<LogAppender> findLogAppender(Object leaderState, NodeId follower)
+            throws ReflectiveOperationException {
+        Method getAppenders = leaderState.getClass().getDeclaredMethod("getLogAppenders");
         getAppenders.setAccessible(true);
-        Optional<LogAppender> found = ((Stream<?>) getAppenders.invoke(state))
+        return ((Stream<?>) getAppenders.invoke(leaderState))
                 .map(LogAppender.class::cast)
                 .filter(each -> each.getFollower().getId().toString().equals(follower.toString()))
                 .findFirst();
-        found.ifPresent(appender -> ((LeaderState) state).restart(appender));
-        return found.isPresent();
+    }
+
+    private static Object leaderStateOf(RaftNode leader) throws ReflectiveOperationException {
+        return Objects.requireNonNull(
+                ((AtomicReference<?>) readField(readField(ratisDivisionOf(leader), "role"), "leaderState")).get());
     }
 
     private static Object ratisDivisionOf(RaftNode node) throws ReflectiveOperationException {
