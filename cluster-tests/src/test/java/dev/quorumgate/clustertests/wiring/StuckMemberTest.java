@@ -28,6 +28,7 @@ class StuckMemberTest {
     private static final int REFUSED = 6;
     private static final int DEGRADED = 9;
     private static final String PROBLEM = "it is more than 10 s behind the log";
+    private static final String LAG = "quorumgate_raft_follower_lag_entries{instance=\"%s\",member=\"%s\"}";
 
     @Test
     void stuckVoterIsUnhealthyUntilItCatchesUp(TestRun run) throws Exception {
@@ -40,6 +41,11 @@ class StuckMemberTest {
         InProcessCli cli = InProcessCli.of(leader);
         stuck.kill();
         cli.runChecked("leader", "transfer", leader); // the new term's configuration must be stored with the snapshot
+        Await.untilAsserted(
+                "the new leader reports a lag only for the member that it has heard from",
+                () -> assertThat(leader.gateway().nodeMetrics().samples())
+                        .containsKey(LAG.formatted(leader, other))
+                        .doesNotContainKey(LAG.formatted(leader, stuck)));
         for (int i = 0; i < 2; i++) {
             push(leader, "/job/a", "m " + i + "\n");
             cli.runChecked("snapshot", "create", leader);

@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * the IDs, times and optional fields of the protobuf {@link #message}.
  */
 public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
+    /** The lag of a follower that has acknowledged no entry of the current leader. */
+    public static final long UNKNOWN_LAG = -1;
+
     private static final long ESTIMATED_RECENT_ENTRIES = 1000;
 
     /**
@@ -171,6 +174,11 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
         return followers.stream()
                 .filter(follower -> follower.getPeerId().equals(id.toString()))
                 .findFirst();
+    }
+
+    /** Returns the number of log entries that a follower lacks, or empty if its leader does not know. */
+    public static Optional<Long> lagOf(Follower follower) {
+        return Optional.of(follower.getLagEntries()).filter(lag -> lag != UNKNOWN_LAG);
     }
 
     /** Returns the nodes that are waiting to be added, or an empty list if the reporting node is not the leader. */

@@ -27,7 +27,7 @@ public final class SuccessorRanking {
                 .thenComparing(prefer(view, report -> !report.hasAlarm(Alarm.Kind.NOSPACE)))
                 .thenComparing(prefer(view, report -> !report.hasAlarm(Alarm.Kind.CORRUPT)))
                 .thenComparing(id -> NodeReport.findFollower(followers, id)
-                        .map(Follower::getLagEntries)
+                        .flatMap(NodeReport::lagOf)
                         .orElse(Long.MAX_VALUE))
                 .thenComparing(id -> NodeReport.findFollower(followers, id)
                         .map(Follower::getSilenceMillis)

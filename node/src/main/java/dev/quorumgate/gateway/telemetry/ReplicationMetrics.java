@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.telemetry;
 
 import static java.util.stream.Collectors.toMap;
 
+import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.storage.directory.NodeId;
@@ -65,12 +66,13 @@ final class ReplicationMetrics {
                 stats -> Optional.of((double) stats.storeBytes()));
         registerFollowerGauge(
                 "quorumgate_raft_follower_lag_entries",
-                "On the leader: log entries that a member has not acknowledged.",
-                Follower::getLagEntries);
+                "On the leader: log entries that a member has not acknowledged; absent until the member has"
+                        + " acknowledged an entry of this leader.",
+                follower -> NodeReport.lagOf(follower).map(Long::doubleValue));
         registerFollowerGauge(
                 "quorumgate_raft_follower_silence_seconds",
                 "On the leader: time since a member last responded.",
-                follower -> follower.getSilenceMillis() / MILLIS_PER_SECOND);
+                follower -> Optional.of(follower.getSilenceMillis() / MILLIS_PER_SECOND));
         SummaryWithCallback.builder()
                 .name("quorumgate_raft_commit_seconds")
                 .help("Time from proposing a log entry on this node as the leader until it was applied.")
@@ -97,7 +99,7 @@ final class ReplicationMetrics {
                 .register(registry);
     }
 
-    private void registerFollowerGauge(String name, String help, ToDoubleFunction<Follower> value) {
+    private void registerFollowerGauge(String name, String help, Function<Follower, Optional<Double>> value) {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
@@ -110,7 +112,8 @@ final class ReplicationMetrics {
                                         each -> NodeId.of(each.getPeerId()).name(),
                                         Function.identity(),
                                         (first, second) -> second))
-                                .forEach((member, follower) -> callback.call(value.applyAsDouble(follower), member))))
+                                .forEach((member, follower) ->
+                                        value.apply(follower).ifPresent(sample -> callback.call(sample, member)))))
                 .register(registry);
     }
 

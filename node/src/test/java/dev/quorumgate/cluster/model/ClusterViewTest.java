@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that operators see a status report, or the reason for its absence, for each member of the newest
@@ -82,12 +84,14 @@ class ClusterViewTest {
         assertThat(rows.get(1).getLagEntries()).as("by its own word").isEqualTo(1);
     }
 
-    @Test
-    void ignoresLeadersLagForMemberThatHasNotRespondedInItsTerm() {
+    /** A 0.6.0 leader reports the whole log instead of an unknown lag. */
+    @ParameterizedTest
+    @ValueSource(longs = {NodeReport.UNKNOWN_LAG, 41})
+    void ignoresLeadersLagForMemberThatHasNotRespondedInItsTerm(long lag) {
         ClusterView view = viewOf(
                 leader().commitIndex(40)
-                        .withFollower("n1", 41, Duration.ofSeconds(3))
-                        .withFollower("n3", 41, Duration.ofSeconds(3)),
+                        .withFollower("n1", lag, Duration.ofSeconds(3))
+                        .withFollower("n3", lag, Duration.ofSeconds(3)),
                 SampleReport.of("n1").commitIndex(40).appliedIndex(38));
 
         List<StatusReply.Row> rows = view.buildStatusRows(leader().build());
@@ -181,6 +185,16 @@ class ClusterViewTest {
         assertThat(SuccessorRanking.rank(view, NodeId.of("n2"), leader.build().followers()))
                 .extracting(NodeId::name)
                 .containsExactly("i", "h", "g", "f", "e", "d", "c", "b", "a");
+    }
+
+    @Test
+    void ranksSuccessorWithUnknownLagLast() {
+        SampleReport leader = leader().withFollower("n1", NodeReport.UNKNOWN_LAG, Duration.ZERO)
+                .withFollower("n3", 5, Duration.ZERO);
+
+        assertThat(viewOf(leader, SampleReport.of("n1"), SampleReport.of("n3")).leaderCandidates(NodeId.of("n2")))
+                .extracting(NodeId::name)
+                .containsExactly("n3", "n1");
     }
 
     private static SampleReport leader() {

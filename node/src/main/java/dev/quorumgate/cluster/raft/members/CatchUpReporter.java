@@ -3,6 +3,7 @@ package dev.quorumgate.cluster.raft.members;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.Membership.ChangeProgress;
+import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.raft.ratis.RatisDivision;
 import dev.quorumgate.cluster.raft.write.BarrierAppender;
 import dev.quorumgate.common.concurrent.Futures;
@@ -82,7 +83,8 @@ final class CatchUpReporter {
         long matchIndex = division.followers().stream()
                 .filter(follower -> newMember.isPresent()
                         && follower.getPeerId().equals(newMember.get().id().toString()))
-                .mapToLong(follower -> lastIndex - follower.getLagEntries())
+                .flatMap(follower -> NodeReport.lagOf(follower).stream())
+                .mapToLong(lag -> lastIndex - lag)
                 .findFirst()
                 .orElse(-1);
         return new ChangeProgress(

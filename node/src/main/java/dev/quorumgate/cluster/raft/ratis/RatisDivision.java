@@ -2,6 +2,7 @@ package dev.quorumgate.cluster.raft.ratis;
 
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.raft.base.LeaderLog;
 import dev.quorumgate.cluster.raft.base.Leadership;
@@ -265,9 +266,11 @@ public final class RatisDivision implements Leadership, LeaderLog {
         long lastIndex = lastIndex();
         List<Follower> followers = new ArrayList<>();
         for (int i = 0; i < matchIndexes.length; i++) {
+            // Ratis assumes an empty log until a member has acknowledged an entry of this leader.
+            long lag = matchIndexes[i] < 0 ? NodeReport.UNKNOWN_LAG : Math.max(0, lastIndex - matchIndexes[i]);
             followers.add(Follower.newBuilder()
                     .setPeerId(members.get(i).getId().getId().toStringUtf8())
-                    .setLagEntries(Math.max(0, lastIndex - matchIndexes[i]))
+                    .setLagEntries(lag)
                     .setSilenceMillis(members.get(i).getLastRpcElapsedTimeMs())
                     .build());
         }
