@@ -21,6 +21,7 @@ import dev.quorumgate.cluster.raft.workaround.VotingPeriod;
 import dev.quorumgate.storage.directory.DataLayout;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -185,7 +186,9 @@ final class RatisStarter {
                 .setStateMachine(stateMachine)
                 .setProperties(voting.extendTimeouts(BoundedAppenders.install(properties)))
                 .setParameters(portFilter.buildServerParameters(
-                        () -> fencingState.get().isFenced(), voting))
+                        new InetSocketAddress(settings.listenHost(), settings.listenPort()),
+                        () -> fencingState.get().isFenced(),
+                        voting))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         RaftServerConfigKeys.Rpc.setRequestTimeout(server.getProperties(), requestTimeout);

@@ -5,6 +5,8 @@ import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.grpc.netty.shaded.io.netty.channel.unix.IntegerUnixChannelOption;
 import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import java.io.Closeable;
@@ -51,6 +53,11 @@ public final class RpcServer implements Closeable {
                 .addServices(services)
                 .addService(health.getHealthService())
                 .addService(ProtoReflectionServiceV1.newInstance());
+        if (Epoll.isAvailable() && TcpSegmentLimit.isNeededFor(address)) {
+            builder.withOption(
+                    new IntegerUnixChannelOption(TcpSegmentLimit.NAME, TcpSegmentLimit.LEVEL, TcpSegmentLimit.OPTION),
+                    TcpSegmentLimit.BYTES);
+        }
         tls.ifPresent(each -> configureTls(builder, each));
         services.forEach(service ->
                 health.setStatus(service.getServiceDescriptor().getName(), HealthCheckResponse.ServingStatus.SERVING));

@@ -36,6 +36,7 @@ public final class NamespaceNetwork implements Network {
     private static final String SECOND_SUBNET_PREFIX = "198.19.";
     private static final int SUBNETS = 250;
     private static final int NEW_ADDRESS_OFFSET = 100;
+    private static final int ETHERNET_HEADER_BYTES = 14;
     private static final String LINK = "eth0";
     private static final Path SETTINGS = Path.of("/etc/netns");
     private static final Pattern TEST_NAMESPACE = Pattern.compile("qg(\\d+)-.*");
@@ -207,6 +208,17 @@ public final class NamespaceNetwork implements Network {
         String rate = megabitsPerSecond + "mbit";
         runInNamespace(
                 node, "tc", "qdisc", "add", "dev", LINK, "root", "tbf", "rate", rate, "burst", "16kb", "latency",
+                "300ms");
+    }
+
+    /**
+     * Silently drops the node's outbound packets above the given size, as a network with a smaller MTU does. The
+     * queue rejects any frame that exceeds its bucket.
+     */
+    public void dropPacketsAbove(ClusterNode node, int bytes) throws IOException, InterruptedException {
+        String frame = String.valueOf(bytes + ETHERNET_HEADER_BYTES);
+        runInNamespace(
+                node, "tc", "qdisc", "add", "dev", LINK, "root", "tbf", "rate", "100mbit", "burst", frame, "latency",
                 "300ms");
     }
 

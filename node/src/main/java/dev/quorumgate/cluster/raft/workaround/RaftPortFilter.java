@@ -1,7 +1,9 @@
 package dev.quorumgate.cluster.raft.workaround;
 
 import dev.quorumgate.cluster.raft.ratis.RatisTls;
+import dev.quorumgate.common.grpc.TcpSegmentLimit;
 import dev.quorumgate.storage.directory.NodeId;
+import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -12,6 +14,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.netty.channel.epoll.Epoll;
+import org.apache.ratis.thirdparty.io.netty.channel.unix.IntegerUnixChannelOption;
 
 /**
  * Restricts the Raft port to replication. Ratis would otherwise serve its client and admin protocols to anyone who can
@@ -47,16 +51,23 @@ public final class RaftPortFilter {
     }
 
     /**
-     * Builds the Ratis server parameters that install TLS and all interceptors.
+     * Builds the Ratis server parameters that install TLS, the {@link TcpSegmentLimit} and all interceptors.
      *
      * @param isFenced true while this node is fenced, and may only receive log entries and snapshots
      */
-    public Parameters buildServerParameters(BooleanSupplier isFenced, VotingPeriod votingPeriod) {
+    public Parameters buildServerParameters(
+            InetSocketAddress listener, BooleanSupplier isFenced, VotingPeriod votingPeriod) {
         SelfFencing fencing = SelfFencing.install(self, isFenced);
         Parameters parameters = new Parameters();
         tls.ifPresent(each -> each.configureClient(parameters));
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             tls.ifPresent(each -> each.configureServer(builder));
+            if (Epoll.isAvailable() && TcpSegmentLimit.isNeededFor(listener)) {
+                builder.withOption(
+                        new IntegerUnixChannelOption(
+                                TcpSegmentLimit.NAME, TcpSegmentLimit.LEVEL, TcpSegmentLimit.OPTION),
+                        TcpSegmentLimit.BYTES);
+            }
             return builder.intercept(new AppendReplyInterceptor(log))
                     .intercept(votingPeriod)
                     .intercept(new DeposedLeaderCheck(currentTerm))
