@@ -107,6 +107,7 @@ public final class HealthMonitor implements Closeable {
                 fencing.impairment(),
                 fencing.isFenced(),
                 links.findUnreachableMembers(others),
+                links.findUnreachableRaftPorts(others),
                 diskWait,
                 others.isEmpty() ? Duration.ZERO : syncLatency,
                 FailoverPolicy.quorumSyncLatency(others, voters));

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -21,7 +22,19 @@ import java.util.stream.Collectors;
 final class LinkMonitor implements Closeable {
     private final NodeId self;
     private final Function<String, LinkProbe> probeFactory;
-    private final Map<Member, LinkProbe> probes = new HashMap<>();
+    private final Map<Member, Probes> probes = new HashMap<>();
+
+    private record Probes(LinkProbe adminPort, RaftPortProbe raftPort) {
+        void tick(MemberStatus member) {
+            adminPort.tick(member.isResponding());
+            raftPort.tick(member.isResponding() && member.isRunning());
+        }
+
+        void close() {
+            adminPort.close();
+            raftPort.close();
+        }
+    }
 
     LinkMonitor(NodeId self, Function<String, LinkProbe> probeFactory) {
         this.self = self;
@@ -36,7 +49,7 @@ final class LinkMonitor implements Closeable {
             }
         });
         probes.keySet().retainAll(members);
-        others.forEach(other -> getOrCreateProbe(other).tick(other.isResponding()));
+        others.forEach(other -> getOrCreateProbes(other).tick(other));
         List<String> partitionedVoters = others.stream()
                 .filter(other -> other.isVoter() && cannotReachThisNode(other))
                 .map(voter -> voter.member().name())
@@ -48,8 +61,16 @@ final class LinkMonitor implements Closeable {
     }
 
     Set<NodeId> findUnreachableMembers(List<MemberStatus> others) {
+        return findMembers(others, each -> each.adminPort.isLinkDown());
+    }
+
+    Set<NodeId> findUnreachableRaftPorts(List<MemberStatus> others) {
+        return findMembers(others, each -> each.raftPort.isLinkDown());
+    }
+
+    private Set<NodeId> findMembers(List<MemberStatus> others, Predicate<Probes> condition) {
         return others.stream()
-                .filter(other -> getOrCreateProbe(other).isLinkDown())
+                .filter(other -> condition.test(getOrCreateProbes(other)))
                 .map(other -> other.member().id())
                 .collect(Collectors.toUnmodifiableSet());
     }
@@ -65,12 +86,16 @@ final class LinkMonitor implements Closeable {
                         .isPresent();
     }
 
-    private LinkProbe getOrCreateProbe(MemberStatus other) {
-        return probes.computeIfAbsent(other.member(), member -> probeFactory.apply(member.adminAddress()));
+    private Probes getOrCreateProbes(MemberStatus other) {
+        return probes.computeIfAbsent(
+                other.member(),
+                member -> new Probes(
+                        probeFactory.apply(member.adminAddress()),
+                        new RaftPortProbe(probeFactory.apply(member.raftAddress()))));
     }
 
     @Override
     public void close() {
-        probes.values().forEach(LinkProbe::close);
+        probes.values().forEach(Probes::close);
     }
 }

@@ -30,25 +30,39 @@ class LinkProbe implements Closeable {
         return consecutiveFailures >= FAILURE_THRESHOLD;
     }
 
+    long consecutiveFailures() {
+        return consecutiveFailures;
+    }
+
     /**
-     * Evaluates the oldest connection attempt, and starts a new attempt unless the member is responding to requests.
+     * Evaluates the pending connection attempts, and starts a new attempt if none has succeeded. A success counts at
+     * once, so that a restarted member is not reported as unreachable when it becomes ready.
+     *
+     * @param isAssumedUp true if the link needs no test, for example because the member is responding to requests
+     * @return true if an attempt has succeeded
      */
-    void tick(boolean isResponding) {
-        if (attempts.size() == CONNECT_TIMEOUT_TICKS) {
-            attempts.remove()
-                    .ifPresent(socket ->
-                            consecutiveFailures = finishConnectAndClose(socket) ? 0 : consecutiveFailures + 1);
-        }
-        if (isResponding) {
+    boolean tick(boolean isAssumedUp) {
+        boolean hasConnected = attempts.stream().flatMap(Optional::stream).anyMatch(LinkProbe::isConnected);
+        if (hasConnected || isAssumedUp) {
             consecutiveFailures = 0;
+            close();
+            return hasConnected;
         }
-        attempts.add(isResponding ? Optional.empty() : startConnectAttempt());
+        if (attempts.size() == CONNECT_TIMEOUT_TICKS) {
+            attempts.remove().ifPresent(socket -> {
+                closeQuietly(socket);
+                consecutiveFailures++;
+            });
+        }
+        attempts.add(startConnectAttempt());
+        return false;
     }
 
     private Optional<SocketChannel> startConnectAttempt() {
         List<InetSocketAddress> targets = DnsCache.cachedAddresses(address);
         // With several addresses, the member's listen address is unknown.
         if (targets.size() != 1) {
+            consecutiveFailures = 0;
             return Optional.empty();
         }
         try {
@@ -68,17 +82,26 @@ class LinkProbe implements Closeable {
         return socket;
     }
 
-    /** Closes a socket, and returns whether it was connected. */
-    private static boolean finishConnectAndClose(SocketChannel socket) {
-        try (socket) {
+    private static boolean isConnected(SocketChannel socket) {
+        try {
             return socket.finishConnect();
         } catch (IOException e) {
             return false;
         }
     }
 
+    private static void closeQuietly(SocketChannel socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            // The socket carried no data.
+        }
+    }
+
+    /** Cancels the pending attempts. */
     @Override
     public void close() {
-        attempts.forEach(socket -> socket.ifPresent(LinkProbe::finishConnectAndClose));
+        attempts.forEach(socket -> socket.ifPresent(LinkProbe::closeQuietly));
+        attempts.clear();
     }
 }

@@ -12,7 +12,8 @@ import java.util.Set;
  * @param impairment the node's fault, or empty if the node is healthy
  * @param isFenced true if the node only replicates, and neither leads nor votes, because the other voters form a
  *     healthy quorum
- * @param unreachable the members that this node cannot connect to
+ * @param unreachable the members whose admin port this node cannot connect to
+ * @param raftUnreachable the running members whose Raft port this node cannot connect to
  * @param diskWait how long a write has waited for the disk so far
  * @param syncLatency the greater of the disk wait and the latency of recent writes
  * @param quorumSyncLatency the fsync latency of the slowest other voter that an election needs
@@ -21,6 +22,7 @@ public record FencingState(
         Optional<Impairment> impairment,
         boolean isFenced,
         Set<NodeId> unreachable,
+        Set<NodeId> raftUnreachable,
         Duration diskWait,
         Duration syncLatency,
         Duration quorumSyncLatency) {
@@ -30,7 +32,7 @@ public record FencingState(
     public static final String OUT_OF_SERVICE = "has taken itself out of service";
 
     public static final FencingState HEALTHY =
-            new FencingState(Optional.empty(), false, Set.of(), Duration.ZERO, Duration.ZERO, Duration.ZERO);
+            new FencingState(Optional.empty(), false, Set.of(), Set.of(), Duration.ZERO, Duration.ZERO, Duration.ZERO);
 
     /**
      * A fault that prevents a node from working normally as a cluster member.

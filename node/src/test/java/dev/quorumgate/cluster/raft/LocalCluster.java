@@ -214,6 +214,7 @@ public final class LocalCluster implements AutoCloseable {
                         Optional.of(FencingState.Impairment.withPushForwarding("test")),
                         true,
                         Set.of(),
+                        Set.of(),
                         Duration.ZERO,
                         Duration.ZERO,
                         Duration.ZERO));
