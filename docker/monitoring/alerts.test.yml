@@ -268,6 +268,19 @@ tests:
         eval_time: 6m
         exp_samples:
           - {labels: 'ALERTS{alertname="QuorumgateMemberLagging", alertstate="firing", severity="warning", job="quorumgate-nodes", member="n3"}', value: 1}
+  - name: a link seems broken while a member stops, and another stays broken
+    interval: 15s
+    input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x40'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x40'}
+      - {series: 'quorumgate_raft_link_broken{job="quorumgate-nodes", instance="n1", member="n1", peer="n2"}', values: '_ 1 stale'}
+      - {series: 'quorumgate_raft_link_broken{job="quorumgate-nodes", instance="n1", member="n2", peer="n3"}', values: '_x19 1x20'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 2m, exp_samples: []}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 7m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="QuorumgateLinkBroken", alertstate="firing", severity="warning", job="quorumgate-nodes", member="n2", peer="n3"}', value: 1}
   - name: elections follow one another; the two at the start are no news
     interval: 1m
     input_series:

@@ -67,7 +67,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: Quorumgate cannot tolerate another failure.
-          description: The cluster has only just enough voters for quorum, because members are down, lagging, or non-voters. The next failure stops pushes and scrapes.
+          description: Members are down, lagging, degraded or non-voters, or cannot reach each other. The next failure can stop pushes and scrapes. 'quorumgate status' shows the cause.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateQuorumAtRisk.md'
       - alert: QuorumgateTargetDown
         expr: up{job=~"pushed|quorumgate.*"} == 0
@@ -85,6 +85,14 @@ groups:
           summary: Node {{ $labels.instance }} has lost its connection to the leader.
           description: The node returns 503 for pushes and scrapes. Load balancers that check /-/ready use the other nodes.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateNodeCutOff.md'
+      - alert: QuorumgateLinkBroken
+        expr: max by (job, member, peer) (quorumgate_raft_link_broken) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: Quorumgate member {{ $labels.member }} cannot reach {{ $labels.peer }}.
+          description: Both members are running, but the cluster may be unable to elect a leader after a failure.
+          runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateLinkBroken.md'
       - alert: QuorumgateMemberLagging
         # A member that does not respond to the leader at all raises QuorumgateMemberDown instead.
         expr: |

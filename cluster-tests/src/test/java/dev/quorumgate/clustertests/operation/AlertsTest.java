@@ -219,10 +219,10 @@ class AlertsTest {
         monitored.awaitFiring(low);
         disk.fillLeaving(16L << 20);
         String full = "QuorumgateNoSpace{job=quorumgate, member=n3}";
-        monitored.awaitFiring(low, full);
+        monitored.awaitFiring(low, full, AT_RISK);
         disk.free();
         monitored.awaitFiring();
-        monitored.assertFired(run, "while a disk was full", low, full);
+        monitored.assertFired(run, "while a disk was full", low, full, AT_RISK);
     }
 
     @Test

@@ -7,6 +7,7 @@ import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
+import dev.quorumgate.cluster.model.QuorumSafety;
 import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.proto.admin.TransferLeadershipReply;
 import dev.quorumgate.proto.admin.TransferLeadershipRequest;
@@ -57,10 +58,11 @@ final class LeadershipCalls {
                     "add another member first",
                     false);
         }
-        if (view.quorumSafety().tolerance() < 0) {
+        QuorumSafety safety = view.quorumSafety();
+        if (safety.tolerance() < 0) {
             throw new UnsafeOperationException(
-                    "only " + view.quorumSafety().healthy() + " of "
-                            + view.quorumSafety().voters()
+                    "only " + safety.healthy() + " of "
+                            + safety.voters()
                             + " voters are healthy, so another leader might not be elected",
                     Optional.empty(),
                     "repair the other members first: quorumgate status",

@@ -7,14 +7,17 @@ import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
+import dev.quorumgate.cluster.quorum.Connectivity;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.proto.admin.HealthReply;
 import dev.quorumgate.proto.admin.ListAlarmsReply;
 import dev.quorumgate.proto.admin.StatusReply;
-import java.util.Comparator;
+import dev.quorumgate.storage.directory.NodeId;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -27,6 +30,8 @@ import java.util.stream.Collectors;
  */
 final class StatusCalls {
     private final ClusterAdmin admin;
+
+    private record MemberHealth(HealthReply.Member.Builder row, Optional<NodeReport> report) {}
 
     StatusCalls(ClusterAdmin admin) {
         this.admin = admin;
@@ -51,7 +56,7 @@ final class StatusCalls {
                 .setAnsweredBy(admin.self().name())
                 .setLeader(leader.map(Member::name).orElse(""))
                 .setTerm(view.term())
-                .setQuorum(QuorumMessages.toProto(view.strictQuorumSafety()));
+                .setQuorum(QuorumMessages.toProto(view.quorumSafety()));
         view.pushRejectionReason(leader.isPresent()).ifPresent(reply::setPushesRefusedBecause);
         return reply.addAllMembers(view.buildStatusRows(admin.localReport())).build();
     }
@@ -61,12 +66,21 @@ final class StatusCalls {
         long index = deadline.await(admin.appendBarrier(deadline.remoteCallTimeout()));
         long commitMillis = millisSince(startNanos);
         HealthReply.Builder reply = HealthReply.newBuilder().setIndex(index).setCommitMillis(commitMillis);
-        Map<Member, CompletableFuture<HealthReply.Member>> members = admin.configuration().allMembers().stream()
-                .collect(Collectors.toMap(
-                        member -> member, member -> checkMemberHealth(member, index, startNanos, deadline)));
-        members.entrySet().stream()
-                .sorted(Comparator.comparing(each -> each.getKey().id()))
-                .forEach(each -> reply.addMembers(each.getValue().join()));
+        ClusterConfiguration configuration = admin.configuration();
+        Map<NodeId, CompletableFuture<MemberHealth>> checks = new TreeMap<>();
+        configuration
+                .allMembers()
+                .forEach(member -> checks.put(member.id(), checkMemberHealth(member, index, startNanos, deadline)));
+        Connectivity connectivity = ClusterView.of(
+                        configuration, checks.values().stream().flatMap(check -> check.join().report().stream()))
+                .connectivity();
+        checks.forEach((id, check) -> {
+            HealthReply.Member.Builder row = check.join().row();
+            if (row.getProblem().isEmpty()) {
+                row.setProblem(String.join("; ", connectivity.describeLinksFrom(id)));
+            }
+            reply.addMembers(row);
+        });
         return reply.build();
     }
 
@@ -80,7 +94,7 @@ final class StatusCalls {
         return reply.build();
     }
 
-    private CompletableFuture<HealthReply.Member> checkMemberHealth(
+    private CompletableFuture<MemberHealth> checkMemberHealth(
             Member member, long index, long startNanos, CallDeadline deadline) {
         return admin.fetchReport(member, index, deadline.remaining()).handle((report, failure) -> {
             HealthReply.Member.Builder row = HealthReply.Member.newBuilder()
@@ -114,7 +128,7 @@ final class StatusCalls {
                                         .orElse("")
                                 : alarms);
             }
-            return row.build();
+            return new MemberHealth(row, Optional.ofNullable(report));
         });
     }
 

@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.model;
 
+import dev.quorumgate.cluster.quorum.BrokenLink;
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.proto.admin.NodeReport.StopState;
@@ -142,6 +143,12 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
 
     public boolean cannotReach(NodeId member) {
         return message.getUnreachableList().contains(member.toString());
+    }
+
+    public Optional<BrokenLink> findBrokenLinkTo(NodeId member) {
+        return cannotReach(member) || message.getRaftUnreachableList().contains(member.toString())
+                ? Optional.of(new BrokenLink(self().id(), member, !cannotReach(member)))
+                : Optional.empty();
     }
 
     /** Returns whether the node has yet to import its Pushgateway persistence file. */

@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.model;
 
+import dev.quorumgate.cluster.quorum.Connectivity;
 import dev.quorumgate.storage.directory.NodeId;
 import java.util.List;
 import java.util.Optional;
@@ -17,10 +18,13 @@ public record QuorumChange(QuorumSafety before, QuorumSafety after, List<String>
 
     /** Computes the failure tolerance before and after a membership change. */
     public static QuorumChange of(
-            ClusterConfiguration before, ClusterConfiguration after, Predicate<NodeId> isHealthy) {
+            ClusterConfiguration before,
+            ClusterConfiguration after,
+            Predicate<NodeId> isHealthy,
+            Connectivity connectivity) {
         return new QuorumChange(
-                QuorumSafety.of(before.voters(), isHealthy),
-                QuorumSafety.of(after.voters(), isHealthy),
+                QuorumSafety.of(before.voters(), isHealthy, id -> false, connectivity),
+                QuorumSafety.of(after.voters(), isHealthy, id -> false, connectivity),
                 after.voters().stream().map(Member::name).toList());
     }
 

@@ -1,26 +1,30 @@
 package dev.quorumgate.cluster.model;
 
+import dev.quorumgate.cluster.quorum.Connectivity;
 import dev.quorumgate.storage.directory.NodeId;
 import java.util.Collection;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The failure tolerance of a cluster: how many voters it can lose and still have a quorum.
  *
  * @param healthy the number of voters that respond, are caught up and have free disk space
  * @param diskFull the number of voters that would be healthy if they had free disk space
- * @param tolerance how many more voters can fail without a loss of quorum; negative if the quorum is already lost
+ * @param tolerance how many more voters can fail without a loss of quorum, as {@link Connectivity} defines it; negative if the quorum is already lost
  */
 public record QuorumSafety(int voters, int quorumSize, int healthy, int diskFull, int tolerance) {
-    public static QuorumSafety of(Collection<Member> voters, Predicate<NodeId> isHealthy) {
-        return of(voters, isHealthy, id -> false);
-    }
-
-    static QuorumSafety of(Collection<Member> voters, Predicate<NodeId> isHealthy, Predicate<NodeId> isDiskFull) {
+    static QuorumSafety of(
+            Collection<Member> voters,
+            Predicate<NodeId> isHealthy,
+            Predicate<NodeId> isDiskFull,
+            Connectivity connectivity) {
         int quorumSize = quorumSizeOf(voters.size());
-        int healthy = (int) voters.stream().map(Member::id).filter(isHealthy).count();
+        Set<NodeId> healthy = voters.stream().map(Member::id).filter(isHealthy).collect(Collectors.toSet());
         int diskFull = (int) voters.stream().map(Member::id).filter(isDiskFull).count();
-        return new QuorumSafety(voters.size(), quorumSize, healthy, diskFull, healthy - quorumSize);
+        return new QuorumSafety(
+                voters.size(), quorumSize, healthy.size(), diskFull, connectivity.tolerance(healthy, quorumSize));
     }
 
     /**
@@ -38,6 +42,9 @@ public record QuorumSafety(int voters, int quorumSize, int healthy, int diskFull
     /** Returns a human-readable summary of the voter counts and the failure tolerance. */
     public String describe() {
         String counts = voters + (voters == 1 ? " voter, " : " voters, ") + healthy + " healthy: ";
+        if (tolerance < 0 && healthy >= quorumSize) {
+            return counts + "broken links may prevent an election";
+        }
         if (tolerance < 0) {
             return counts
                     + (hasQuorum()

@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.model;
 
+import dev.quorumgate.cluster.quorum.Connectivity;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.storage.directory.NodeId;
 import java.util.Comparator;
@@ -21,9 +22,11 @@ public final class SuccessorRanking {
      * @param followers the leader's current replication status, which is newer than the reports
      */
     public static List<NodeId> rank(ClusterView view, NodeId leader, List<Follower> followers) {
+        Connectivity connectivity = view.connectivity();
         Comparator<NodeId> bestFirst = Comparator.comparing((NodeId id) -> !view.isReplicating(id))
                 .thenComparing(prefer(view, report -> report.impairmentReason().isEmpty()))
                 .thenComparing(prefer(view, NodeReport::isReady))
+                .thenComparing(id -> connectivity.linksFrom(id).size())
                 .thenComparing(prefer(view, report -> !report.hasAlarm(Alarm.Kind.NOSPACE)))
                 .thenComparing(prefer(view, report -> !report.hasAlarm(Alarm.Kind.CORRUPT)))
                 .thenComparing(id -> NodeReport.findFollower(followers, id)

@@ -4,13 +4,13 @@ import static java.util.stream.Collectors.toMap;
 
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
-import dev.quorumgate.cluster.model.QuorumSafety;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Exposes which members {@linkplain ClusterView#findReplicationProblem replicate}, as the leader sees them. */
+/** Exposes the health of the members and of their links, and the failure tolerance, as the leader sees them. */
 final class MemberHealthMetrics {
     private MemberHealthMetrics() {}
 
@@ -28,12 +28,22 @@ final class MemberHealthMetrics {
                                 .forEach((name, isReplicating) -> callback.call(isReplicating ? 1 : 0, name))))
                 .register(registry);
         GaugeWithCallback.builder()
+                .name("quorumgate_raft_link_broken")
+                .help("On the leader: 1 if a running member cannot connect to another; absent otherwise.")
+                .labelNames("member", "peer")
+                .callback(callback -> viewIfLeader.get().stream()
+                        .flatMap(view -> view.connectivity().brokenLinks().stream())
+                        .map(link -> List.of(link.from().name(), link.to().name()))
+                        .distinct()
+                        .forEach(names -> callback.call(1, names.get(0), names.get(1))))
+                .register(registry);
+        GaugeWithCallback.builder()
                 .name("quorumgate_raft_tolerance")
-                .help("On the leader: how many more voters may fail before quorum is lost. Voters that do not replicate"
-                        + " count as failed.")
+                .help("On the leader: how many more voters may fail before quorum is lost. Unhealthy voters count as"
+                        + " failed, and broken links can lower it.")
                 .callback(callback -> viewIfLeader
                         .get()
-                        .map(view -> QuorumSafety.of(view.configuration().voters(), view::isReplicating))
+                        .map(ClusterView::quorumSafety)
                         .ifPresent(safety -> callback.call(safety.tolerance())))
                 .register(registry);
     }

@@ -1,5 +1,7 @@
 package dev.quorumgate.admin.service;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Multimap;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
@@ -37,6 +39,9 @@ public class FakeCluster implements ClusterAdmin {
 
     /** The names of the members that respond, but do not participate in replication. */
     final Set<String> unhealthy = new TreeSet<>();
+
+    /** The members that each member reports as unreachable, although they respond to the test. */
+    final Multimap<String, String> brokenLinks = HashMultimap.create();
 
     /** The name of the member that reports the leader role. */
     String reportedLeader = "";
@@ -110,6 +115,7 @@ public class FakeCluster implements ClusterAdmin {
                         .toList())
                 .setDrained(drained.contains(member.name()))
                 .setStopState(stopPermissionOf(member.name()).state())
+                .addAllUnreachable(brokenLinks.get(member.name()))
                 .setMarkedIndex(barrierIndex)
                 .setMarkedHash(hash)
                 .setMarkedGroups(groups)

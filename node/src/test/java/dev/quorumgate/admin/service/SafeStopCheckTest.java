@@ -133,6 +133,34 @@ class SafeStopCheckTest {
         }
     }
 
+    /** In every case, n2 cannot reach n3. */
+    @ParameterizedTest
+    @CsvSource({
+        "3, n1, '', n1, COSTS_MAJORITY",
+        "3, n2, '', n1, COSTS_MAJORITY",
+        "3, n3, '', n1, SAFE",
+        "3, n1, '', n2, SAFE",
+        "3, n1, '', n3, SAFE",
+        "5, n1, '', n1, SAFE",
+        "5, n1, n4, n1, COSTS_MAJORITY",
+        "5, n1, n4, n5, SAFE",
+        "5, n1, n2, n1, SAFE",
+    })
+    void nodeWaitsWhileOthersNeedBrokenLink(int voters, String leader, String permitted, String stopping, Stop expected)
+            throws Exception {
+        createCluster(voters);
+        cluster.reportedLeader = leader;
+        cluster.brokenLinks.put("n2", "n3");
+        for (String name : splitNames(permitted)) {
+            assertThat(requestStop(name)).isEqualTo(Stop.SAFE);
+        }
+
+        assertThat(requestStop(stopping)).isEqualTo(expected);
+
+        cluster.brokenLinks.clear();
+        assertThat(requestStop(stopping)).as("after the repair").isEqualTo(Stop.SAFE);
+    }
+
     @Test
     void unreachableVoterPreventsFullStop() throws Exception {
         createCluster(3);

@@ -197,6 +197,37 @@ class ClusterViewTest {
                 .containsExactly("n3", "n1");
     }
 
+    @Test
+    void namesBrokenLinksByDirectionAndPort() {
+        ClusterView view = viewOf(
+                leader(),
+                SampleReport.of("n1").withUnreachablePeer("n3"),
+                SampleReport.of("n3").withUnreachableRaftPort("n1"));
+
+        assertThat(view.quorumSafety().describe()).isEqualTo("3 voters, 3 healthy: the next failure stops the cluster");
+        assertThat(view.buildStatusRows(leader().build()))
+                .flatExtracting(StatusReply.Row::getBrokenLinksList)
+                .containsExactly("n1 cannot reach n3", "n3 cannot reach the Raft port of n1");
+    }
+
+    @Test
+    void linkToMemberThatIsDownOrStartingIsNotBroken() {
+        ClusterView view = viewOf(
+                leader().withUnreachablePeer("n1").withUnreachablePeer("n3"),
+                SampleReport.of("n1").role(RaftStatus.Role.NONE));
+
+        assertThat(view.connectivity().brokenLinks()).isEmpty();
+    }
+
+    @Test
+    void prefersSuccessorThatReachesAllMembers() {
+        ClusterView view = viewOf(leader(), SampleReport.of("n1").withUnreachableRaftPort("n3"), SampleReport.of("n3"));
+
+        assertThat(view.leaderCandidates(NodeId.of("n2")))
+                .extracting(NodeId::name)
+                .containsExactly("n3", "n1");
+    }
+
     private static SampleReport leader() {
         return SampleReport.of("n2").role(RaftStatus.Role.LEADER);
     }

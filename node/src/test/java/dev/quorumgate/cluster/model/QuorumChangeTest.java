@@ -3,9 +3,11 @@ package dev.quorumgate.cluster.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.quorumgate.cluster.quorum.Connectivity;
 import dev.quorumgate.storage.directory.NodeId;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,7 +72,8 @@ class QuorumChangeTest {
         return QuorumChange.of(
                 parseConfiguration(before),
                 parseConfiguration(after),
-                voter -> !before.contains("(" + voter + ")") && !after.contains("(" + voter + ")"));
+                voter -> !before.contains("(" + voter + ")") && !after.contains("(" + voter + ")"),
+                new Connectivity(Optional.empty(), List.of()));
     }
 
     private static ClusterConfiguration parseConfiguration(String voters) {

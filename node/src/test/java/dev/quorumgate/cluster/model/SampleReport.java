@@ -104,6 +104,11 @@ public final class SampleReport {
         return this;
     }
 
+    public SampleReport withUnreachableRaftPort(String member) {
+        message.addRaftUnreachable(member);
+        return this;
+    }
+
     public SampleReport markDrained() {
         message.setDrained(true).setUnreadyBecause("an operator has drained this node");
         return this;

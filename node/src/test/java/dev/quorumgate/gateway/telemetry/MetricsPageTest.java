@@ -9,6 +9,7 @@ import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
+import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.cluster.reports.MemberReports;
 import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
@@ -146,8 +147,11 @@ class MetricsPageTest {
                 0);
         metrics.registerReplicationMetrics(
                 () -> raftStatus(RaftStatus.Role.LEADER, Optional.of(TestServer.NODE)), () -> Optional.of(statistics));
-        metrics.registerMemberHealthMetrics(
-                () -> Optional.of(ClusterView.of(TestServer.RAFT_CONFIGURATION, Stream.empty())));
+        metrics.registerMemberHealthMetrics(() -> Optional.of(ClusterView.of(
+                SampleReport.MEMBERS,
+                Stream.of(
+                        SampleReport.of("n1").withUnreachablePeer("n2").build(),
+                        SampleReport.of("n2").build()))));
         MemberReports reports = new MemberReports(() -> 0);
         reports.recordFailedRequest(NodeId.of("n2"), 0);
         metrics.registerLeaderlessMetrics(

@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.CodedInputStream;
+import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
@@ -45,6 +46,13 @@ class NodeMetricsTest {
         assertThat(valuesByLabel(TOLERANCE)).containsExactly(Map.entry("", 0.0));
         assertThat(valuesByLabel("quorumgate_raft_member_replicating"))
                 .isEqualTo(Map.of("n1", 1.0, "n2", 1.0, "n3", 0.0, "n4", 0.0));
+
+        view.set(viewOf(leader, SampleReport.of("n2"), SampleReport.of("n3").alarm(Alarm.Kind.IMPAIRED, "")));
+        assertThat(valuesByLabel(TOLERANCE)).containsExactly(Map.entry("", 0.0));
+
+        view.set(viewOf(leader, SampleReport.of("n2").withUnreachablePeer("n3"), SampleReport.of("n3")));
+        assertThat(valuesByLabel(TOLERANCE)).containsExactly(Map.entry("", 0.0));
+        assertThat(valuesByLabel("quorumgate_raft_link_broken")).isEqualTo(Map.of("n2n3", 1.0));
 
         view.set(viewOf(leader));
         assertThat(valuesByLabel(TOLERANCE)).containsExactly(Map.entry("", -1.0));

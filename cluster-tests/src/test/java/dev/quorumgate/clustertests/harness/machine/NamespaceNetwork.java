@@ -203,6 +203,22 @@ public final class NamespaceNetwork implements Network {
         cutLink(from.name(), to.name());
     }
 
+    /** Blocks the connections from a node to one port of another. Unlike {@link #dropPackets}, needs no {@code nft}. */
+    public void blockPort(ClusterNode from, ClusterNode to, int port) throws IOException, InterruptedException {
+        changePortRule("add", from, to, port);
+    }
+
+    public void unblockPort(ClusterNode from, ClusterNode to, int port) throws IOException, InterruptedException {
+        changePortRule("del", from, to, port);
+    }
+
+    private void changePortRule(String action, ClusterNode from, ClusterNode to, int port)
+            throws IOException, InterruptedException {
+        String rule = "rule %s to %s ipproto tcp dport %s prohibit"
+                .formatted(action, to.address().host(), port);
+        runInNamespace(from, ("ip " + rule).split(" ", -1));
+    }
+
     /** Limits the node's outbound bandwidth until {@link #removeBandwidthLimit} is called. */
     public void limitBandwidth(ClusterNode node, int megabitsPerSecond) throws IOException, InterruptedException {
         String rate = megabitsPerSecond + "mbit";

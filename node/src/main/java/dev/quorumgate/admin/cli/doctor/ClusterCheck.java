@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.cli.doctor;
 
+import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.base.ClusterIdCheck;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.JoiningNode;
@@ -107,6 +108,12 @@ public final class ClusterCheck {
         Optional<String> tooFewVoters = tooFewVotersError(status);
         if (tooFewVoters.isPresent()) {
             findings.addError(QUORUM, "cluster", tooFewVoters.get(), "promote the non-voters: member promote");
+        } else if (isAtRisk && quorum.getTolerance() < quorum.getSoundVoters() - quorum.getMajority()) {
+            findings.addError(
+                    QUORUM,
+                    "cluster",
+                    CliMessages.fromProto(quorum).describe(),
+                    "repair the broken links between the voters");
         } else if (isAtRisk && (unreachable.isQuorumLost() || areReachableVotersHealthy())) {
             unreachable.addConsequenceToVoters(healthSummary);
         } else if (hasLeader && quorum.getTolerance() < 0) {

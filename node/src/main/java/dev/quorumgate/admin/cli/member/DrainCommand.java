@@ -150,6 +150,7 @@ public final class DrainCommand extends OnlineCommand {
         String unready = String.join(", ", reply.getAwayList());
         String message = "waiting: without " + name + " the other members have no quorum"
                 + (unready.isEmpty() ? "" : "; not ready: " + unready)
+                + reply.getBrokenLinksList().stream().map(link -> "; " + link).collect(Collectors.joining())
                 + reply.getStoppingList().stream()
                         .map(other -> "\n" + other
                                 + " may stop at any moment. Restart it, or revoke its permission to stop: quorumgate undrain "

@@ -86,6 +86,9 @@ public final class StatusCommand extends OnlineCommand {
                         .map(row -> row.getReport().getMember().getName() + " is not replicating")
                         .collect(Collectors.joining("; ")),
                 reply.getMembersList().stream()
+                        .flatMap(row -> row.getBrokenLinksList().stream())
+                        .collect(Collectors.joining("; ")),
+                reply.getMembersList().stream()
                         .flatMap(row -> row.getReport().getAlarmsList().stream())
                         .map(alarm -> alarm.getKind() + " on " + alarm.getMember())
                         .collect(Collectors.joining("; ")));
@@ -117,6 +120,10 @@ public final class StatusCommand extends OnlineCommand {
                         ? Cell.of(alarms, "-")
                         : Cell.of(alarms, String.join(",", alarms)).withStyle(CellStyle.BAD),
                 Cell.of(CliMessages.joinNonEmpty(
-                        "; ", row.getSilentBecause(), row.getNotReplicatingBecause(), report.getUnreadyBecause())));
+                        "; ",
+                        row.getSilentBecause(),
+                        row.getNotReplicatingBecause(),
+                        report.getUnreadyBecause(),
+                        String.join("; ", row.getBrokenLinksList()))));
     }
 }

@@ -16,6 +16,7 @@ import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Checks on the leader whether a membership change is safe, based on the members' current status reports. Rejects, with
@@ -59,17 +60,22 @@ final class MembershipSafetyCheck {
             String action, ClusterConfiguration from, ClusterConfiguration to, Optional<NodeId> added)
             throws UnsafeOperationException {
         Predicate<NodeId> isHealthy = id -> added.filter(id::equals).isPresent() || isHealthy(id);
-        QuorumChange change = QuorumChange.of(from, to, isHealthy);
+        QuorumChange change = QuorumChange.of(from, to, isHealthy, view.connectivity());
         requireQuorumAfterStops(action, from, to, isHealthy);
         boolean isAllowed = change.evaluateRisk() == QuorumChange.Risk.SAFE || (isForced && change.canBeForced());
         if (!isAllowed) {
             throw new UnsafeOperationException(
-                    formatRefusal(action, change),
+                    formatRefusal(action, to, change),
                     Optional.of(change),
-                    suggestAlternative(from, change),
+                    suggestAlternative(from, to, change),
                     change.canBeForced());
         }
         return change;
+    }
+
+    /** Returns how a membership change would affect the quorum, whether or not it is safe. */
+    QuorumChange previewChange(ClusterConfiguration from, ClusterConfiguration to) {
+        return QuorumChange.of(from, to, this::isHealthy, view.connectivity());
     }
 
     /** Rejects a change if the new quorum would depend on voters that have permission to stop. */
@@ -85,28 +91,34 @@ final class MembershipSafetyCheck {
         if (isForced || stopping.isEmpty() || from.voters().equals(to.voters())) {
             return;
         }
-        QuorumChange change = QuorumChange.of(from, to, isHealthy.and(mayStop.negate()));
+        QuorumChange change = QuorumChange.of(from, to, isHealthy.and(mayStop.negate()), view.connectivity());
         if (change.evaluateRisk() == QuorumChange.Risk.LOSES) {
             throw new UnsafeOperationException(
-                    stopping.get() + " may stop at any moment, so " + formatRefusal(action, change),
+                    stopping.get() + " may stop at any moment, so " + formatRefusal(action, to, change),
                     Optional.of(change),
                     "restart it first, or revoke its permission to stop: quorumgate undrain " + stopping.get(),
                     true);
         }
     }
 
-    private static String formatRefusal(String action, QuorumChange change) {
+    private String formatRefusal(String action, ClusterConfiguration to, QuorumChange change) {
         return action + " leaves " + formatCount(change.after().voters(), "voter")
                 + (change.votersAfter().isEmpty() ? "" : " (" + String.join(", ", change.votersAfter()) + ")")
                 + ", of which " + change.after().healthy() + (change.after().healthy() == 1 ? " is" : " are")
-                + " healthy; the quorum is " + change.after().quorumSize();
+                + " healthy; the quorum is " + change.after().quorumSize()
+                + view.describeBrokenLinksAmong(to.voters()).stream()
+                        .map(link -> "; " + link)
+                        .collect(Collectors.joining());
     }
 
     private static String formatCount(int number, String noun) {
         return number + " " + noun + (number == 1 ? "" : "s");
     }
 
-    private String suggestAlternative(ClusterConfiguration from, QuorumChange change) {
+    private String suggestAlternative(ClusterConfiguration from, ClusterConfiguration to, QuorumChange change) {
+        if (!view.describeBrokenLinksAmong(to.voters()).isEmpty()) {
+            return "repair the network between the members first: quorumgate doctor";
+        }
         Optional<Member> unhealthy =
                 from.voters().stream().filter(voter -> !isHealthy(voter.id())).findFirst();
         if (unhealthy.isPresent() && from.voters().size() > 2) {
@@ -141,10 +153,10 @@ final class MembershipSafetyCheck {
             throws UnsafeOperationException {
         Predicate<NodeId> isHealthy = id -> isHealthy(id) || (id.equals(added.id()) && !from.hasMember(added.id()));
         requireQuorumAfterStops("a step of the replacement", from, to, isHealthy);
-        QuorumChange step = QuorumChange.of(from, to, isHealthy);
+        QuorumChange step = QuorumChange.of(from, to, isHealthy, view.connectivity());
         if (step.evaluateRisk() == QuorumChange.Risk.LOSES && !(isForced && step.canBeForced())) {
             throw new UnsafeOperationException(
-                    formatRefusal("removing the old member first", step),
+                    formatRefusal("removing the old member first", to, step),
                     Optional.of(step),
                     "repair the other members first: quorumgate status; or start the new node with another --cluster.node-id, so"
                             + " that it is added before the old one is removed",

@@ -61,7 +61,7 @@ final class ProgressMessages {
                 .setLeaderIndex(-1)
                 .setMemberIndex(-1)
                 .setNothingToDo(true)
-                .setQuorum(QuorumMessages.toProto(QuorumChange.of(members, members, safetyCheck::isHealthy)))
+                .setQuorum(QuorumMessages.toProto(safetyCheck.previewChange(members, members)))
                 .setNote(
                         members.isVoter(member.id())
                                 ? ""

@@ -169,7 +169,7 @@ final class ReplaceCall {
         if (current.isVoter(member.id())) {
             return false;
         }
-        QuorumChange promotion = QuorumChange.of(current, current.withMemberPromoted(member), safetyCheck::isHealthy);
+        QuorumChange promotion = safetyCheck.previewChange(current, current.withMemberPromoted(member));
         return promotion.after().tolerance() > promotion.before().tolerance();
     }
 

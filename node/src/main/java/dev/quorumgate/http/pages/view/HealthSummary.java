@@ -3,9 +3,11 @@ package dev.quorumgate.http.pages.view;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.QuorumSafety;
+import dev.quorumgate.cluster.quorum.BrokenLink;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * The one-sentence summary of cluster health that every web UI page shows.
@@ -26,10 +28,16 @@ public record HealthSummary(String cssClass, String message, boolean hasLeader, 
                         .sorted(Comparator.comparing(NodeLink::name))
                         .toList();
         QuorumSafety safety = view.quorumSafety();
-        String availability = safety.healthy() + " of " + DisplayFormat.formatCount(safety.voters(), "member") + " up"
+        List<BrokenLink> brokenLinks = view.connectivity().brokenLinks();
+        // Unlike the tolerance, this counts the members that only lack a leader.
+        long up = view.configuration().voters().stream()
+                .filter(voter -> view.isHealthy(voter.id()))
+                .count();
+        String availability = up + " of " + DisplayFormat.formatCount(safety.voters(), "member") + " up"
                 + (view.unreachable().isEmpty()
                         ? ""
-                        : ", " + String.join(" and ", view.unreachableMemberNames()) + " unreachable");
+                        : ", " + String.join(" and ", view.unreachableMemberNames()) + " unreachable")
+                + brokenLinks.stream().map(link -> ", " + link.describe()).collect(Collectors.joining());
         if (view.hasSeveralLeaders()) {
             return new HealthSummary("error", "More than one leader: " + availability + ".", true, nodes);
         }
@@ -40,7 +48,7 @@ public record HealthSummary(String cssClass, String message, boolean hasLeader, 
                             "warning", "Degraded: " + availability + ", but this node lags behind.", true, nodes)
                     : new HealthSummary("error", "No leader: " + availability + ".", false, nodes);
         }
-        if (safety.healthy() < safety.voters()) {
+        if (safety.healthy() < safety.voters() || !brokenLinks.isEmpty()) {
             String outlook = safety.tolerance() > 0 ? "" : " If another member fails, pushes will fail.";
             return new HealthSummary("warning", "Degraded: " + availability + "." + outlook, true, nodes);
         }

@@ -74,6 +74,7 @@ public final class MemberRow {
         }
         if (!hasResponded()
                 || !alarms().isEmpty()
+                || row.getBrokenLinksCount() > 0
                 || !row.getNotReplicatingBecause().isEmpty()) {
             return "error";
         }
@@ -86,6 +87,10 @@ public final class MemberRow {
         }
         if (!row.getNotReplicatingBecause().isEmpty()) {
             return "not replicating: " + row.getNotReplicatingBecause()
+                    + findUnreadyReason().map(reason -> "; " + reason).orElse("");
+        }
+        if (row.getBrokenLinksCount() > 0) {
+            return String.join("; ", row.getBrokenLinksList())
                     + findUnreadyReason().map(reason -> "; " + reason).orElse("");
         }
         return findUnreadyReason()
