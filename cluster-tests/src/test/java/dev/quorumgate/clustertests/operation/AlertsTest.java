@@ -252,10 +252,10 @@ class AlertsTest {
 
         String corrupt = "QuorumgateCorrupt{job=quorumgate, member=" + corruptNode.name() + "}";
         String diverged = "QuorumgateDiverged{job=quorumgate, member=" + divergedNode.name() + "}";
-        monitored.awaitFiring(corrupt, diverged);
+        monitored.awaitFiring(corrupt, diverged, AT_RISK);
         Files.delete(store);
-        monitored.awaitFiring(diverged);
-        monitored.assertFired(run, "with damaged data", corrupt, diverged);
+        monitored.awaitFiring(diverged, AT_RISK);
+        monitored.assertFired(run, "with damaged data", corrupt, diverged, AT_RISK);
     }
 
     @Test
