@@ -7,6 +7,7 @@ import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.common.concurrent.Futures;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -41,7 +42,8 @@ final class SnapshotFaults {
             other.kill();
         }
         for (int i = 0; i < UNCOMMITTED_PUSHES; i++) {
-            former.gateway().pushAsync("/job/uncommitted/number/" + i, "rows 1\n");
+            Futures.whenDone(
+                    former.gateway().pushAsync("/job/uncommitted/number/" + i, "rows 1\n"), (response, failure) -> {});
             Await.until(Instant.now().plus(PUSH_INTERVAL));
         }
         former.kill();

@@ -83,6 +83,7 @@ class DivergenceTest {
                 .run(
                         "backup",
                         "save",
+                        "--allow-stale",
                         "--from",
                         node.name(),
                         run.directory("backups").resolve("all.qgb"));

@@ -89,7 +89,7 @@ final class LeadershipCalls {
                     target,
                     Optional.ofNullable(view.unreachable().get(target.id()))
                             .or(() -> view.findReplicationProblem(target.id()))
-                            .orElse("it is degraded, or its disk is full"),
+                            .orElse("it is degraded or diverged, or its disk is full"),
                     "choose another member, or omit the name to use the most up-to-date member");
         }
         if (view.reportOf(target.id()).filter(NodeReport::isDrained).isPresent()) {

@@ -48,6 +48,10 @@ public final class NodeBackups implements BackupSource {
 
     @Override
     public long writeTo(OutputStream out, boolean allowStale) throws NodeException, IOException, InterruptedException {
+        Optional<String> divergence = raft.divergence();
+        if (divergence.isPresent()) {
+            throw new NodeException(divergence.get() + "; back up another member");
+        }
         if (!allowStale) {
             awaitAcknowledgedWrites();
         }
@@ -77,11 +81,7 @@ public final class NodeBackups implements BackupSource {
         return SNAPSHOT_TIMEOUT.plusSeconds(storeBytes / READ_BYTES_PER_SECOND_MIN);
     }
 
-    private void awaitAcknowledgedWrites() throws NodeException, InterruptedException {
-        Optional<String> divergence = raft.divergence();
-        if (divergence.isPresent()) {
-            throw new NodeException(divergence.get() + "; back up another member");
-        }
+    private void awaitAcknowledgedWrites() throws NoQuorumException, InterruptedException {
         try {
             raft.readLinearizable().get();
         } catch (ExecutionException e) {

@@ -151,7 +151,8 @@ public final class DivergenceMonitor {
                 Alarm.Kind.DIVERGED,
                 self.name(),
                 "its data differs from that of " + String.join(", ", unsettled.members) + " at log index "
-                        + unsettled.index + ", and no quorum agrees, so it keeps serving; start any stopped voters,"
-                        + " and compare the members: quorumgate verify");
+                        + unsettled.index
+                        + ", and no quorum agrees, so it keeps serving. A member that catches up copies the"
+                        + " leader, so first make sure that the leader's data is right: quorumgate verify");
     }
 }

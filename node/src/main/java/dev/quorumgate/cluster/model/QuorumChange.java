@@ -23,8 +23,8 @@ public record QuorumChange(QuorumSafety before, QuorumSafety after, List<String>
             Predicate<NodeId> isHealthy,
             Connectivity connectivity) {
         return new QuorumChange(
-                QuorumSafety.of(before.voters(), isHealthy, id -> false, connectivity),
-                QuorumSafety.of(after.voters(), isHealthy, id -> false, connectivity),
+                QuorumSafety.of(before.voters(), isHealthy, id -> false, id -> false, connectivity),
+                QuorumSafety.of(after.voters(), isHealthy, id -> false, id -> false, connectivity),
                 after.voters().stream().map(Member::name).toList());
     }
 

@@ -12,27 +12,35 @@ import java.util.stream.Collectors;
  *
  * @param healthy the number of voters that respond, are caught up and have free disk space
  * @param diskFull the number of voters that would be healthy if they had free disk space
+ * @param diverged the number of voters that replicate, but whose data differs from a quorum's
  * @param tolerance how many more voters can fail without a loss of quorum, as {@link Connectivity} defines it; negative if the quorum is already lost
  */
-public record QuorumSafety(int voters, int quorumSize, int healthy, int diskFull, int tolerance) {
+public record QuorumSafety(int voters, int quorumSize, int healthy, int diskFull, int diverged, int tolerance) {
     static QuorumSafety of(
             Collection<Member> voters,
             Predicate<NodeId> isHealthy,
             Predicate<NodeId> isDiskFull,
+            Predicate<NodeId> isDiverged,
             Connectivity connectivity) {
         int quorumSize = quorumSizeOf(voters.size());
         Set<NodeId> healthy = voters.stream().map(Member::id).filter(isHealthy).collect(Collectors.toSet());
         int diskFull = (int) voters.stream().map(Member::id).filter(isDiskFull).count();
+        int diverged = (int) voters.stream().map(Member::id).filter(isDiverged).count();
         return new QuorumSafety(
-                voters.size(), quorumSize, healthy.size(), diskFull, connectivity.tolerance(healthy, quorumSize));
+                voters.size(),
+                quorumSize,
+                healthy.size(),
+                diskFull,
+                diverged,
+                connectivity.tolerance(healthy, quorumSize));
     }
 
     /**
      * Returns whether a quorum of voters is available. Voters with full disks count, because they are still running,
-     * although they reject pushes.
+     * although they reject pushes. So do diverged voters, which still vote.
      */
     public boolean hasQuorum() {
-        return healthy + diskFull >= quorumSize;
+        return healthy + diskFull + diverged >= quorumSize;
     }
 
     public static int quorumSizeOf(int voters) {
@@ -44,6 +52,9 @@ public record QuorumSafety(int voters, int quorumSize, int healthy, int diskFull
         String counts = voters + (voters == 1 ? " voter, " : " voters, ") + healthy + " healthy: ";
         if (tolerance < 0 && healthy >= quorumSize) {
             return counts + "broken links may prevent an election";
+        }
+        if (tolerance < 0 && healthy + diverged >= quorumSize) {
+            return counts + "the quorum depends on a diverged member";
         }
         if (tolerance < 0) {
             return counts

@@ -2,6 +2,7 @@ package dev.quorumgate.cluster.recovery;
 
 import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.DataLayout;
 import dev.quorumgate.storage.directory.ServeCommandLine;
 import java.io.Closeable;
 import java.io.IOException;
@@ -74,7 +75,7 @@ public final class RecoverySources implements Closeable {
     /**
      * Reads the data directories, and creates a recovery plan.
      *
-     * @throws RefusedForSafetyException if the directories belong to different clusters
+     * @throws RefusedForSafetyException if the directories belong to different clusters, or one has diverged
      * @throws IOException if a directory cannot be read at all; the message gives the directory and the reason
      */
     public RecoveryPlan createPlan() throws IOException {
@@ -84,6 +85,12 @@ public final class RecoverySources implements Closeable {
                     .readIdentity()
                     .orElseThrow(() -> new IOException(
                             "'" + directory.path() + "' is not a data directory: it does not name its node"));
+            Path verdict = DataLayout.divergedFile(directory.path());
+            if (Files.exists(verdict)) {
+                throw new RefusedForSafetyException("the data in '" + directory.path()
+                        + "' differs from that of a quorum; omit this directory. To use it anyway, delete '" + verdict
+                        + "'");
+            }
             summaries.add(DirectorySummary.of(directory.path(), identity));
         }
         return RecoveryPlan.of(summaries);

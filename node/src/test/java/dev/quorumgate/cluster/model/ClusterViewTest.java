@@ -37,7 +37,7 @@ class ClusterViewTest {
         assertThat(view.configuration()).isEqualTo(SampleReport.MEMBERS);
         assertThat(view.reports()).hasSize(3);
         assertThat(view.leaderReport()).map(NodeReport::self).contains(SampleReport.member("n2"));
-        assertThat(view.quorumSafety()).isEqualTo(new QuorumSafety(3, 2, 3, 0, 1));
+        assertThat(view.quorumSafety()).isEqualTo(new QuorumSafety(3, 2, 3, 0, 0, 1));
     }
 
     @Test
@@ -47,6 +47,15 @@ class ClusterViewTest {
         assertThat(view.unreachable()).containsExactly(Map.entry(NodeId.of("n2"), "no response from n2"));
         assertThat(view.quorumSafety().describe()).isEqualTo("2 voters, 1 healthy: no majority, nothing can be stored");
         assertThat(view.pushRejectionReason(false)).contains("no majority confirms a leader");
+    }
+
+    @Test
+    void divergedVoterCompletesQuorumButIsNotHealthy() {
+        ClusterView view = viewOf(SampleReport.of("n1"), SampleReport.of("n2").markDiverged());
+
+        assertThat(view.quorumSafety().hasQuorum()).isTrue();
+        assertThat(view.quorumSafety().describe())
+                .isEqualTo("3 voters, 1 healthy: the quorum depends on a diverged member");
     }
 
     @Test

@@ -14,6 +14,7 @@ import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.TestStateViews;
 import dev.quorumgate.storage.backup.CorruptBackupException;
 import dev.quorumgate.storage.directory.DataDirectory;
+import dev.quorumgate.storage.directory.DataLayout;
 import dev.quorumgate.storage.rocks.CorruptStoreException;
 import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
@@ -63,6 +64,15 @@ class RecoveryTest {
             node.copyDataDirectory(data);
         }
         writeIdentity(data, CLUSTER.toString());
+    }
+
+    @Test
+    void rejectsDivergedDirectory() throws Exception {
+        Path verdict = Files.writeString(DataLayout.divergedFile(data), "7\n");
+
+        assertThatThrownBy(this::plan)
+                .isInstanceOf(RefusedForSafetyException.class)
+                .hasMessageContainingAll("differs from that of a quorum", verdict.toString());
     }
 
     @Test

@@ -36,6 +36,7 @@ public final class CliMessages {
                 safety.getMajority(),
                 safety.getSoundVoters(),
                 safety.getFullVoters(),
+                safety.getDivergedVoters(),
                 safety.getTolerance());
     }
 

@@ -13,6 +13,7 @@ public final class QuorumMessages {
                 .setMajority(safety.quorumSize())
                 .setSoundVoters(safety.healthy())
                 .setFullVoters(safety.diskFull())
+                .setDivergedVoters(safety.diverged())
                 .setTolerance(safety.tolerance())
                 .build();
     }

@@ -10,6 +10,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.LocalCluster;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.ratis.SnapshotDirectory;
+import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.storage.directory.DataLayout;
 import dev.quorumgate.storage.rocks.WorkingCopy;
@@ -90,7 +91,7 @@ class SnapshotCatchUpTest {
         RaftNode node = cluster.node(leader);
         long end = cluster.statusOf(leader).commitIndex() + 10;
         for (int i = 0; i < 10; i++) {
-            node.appendBarrier();
+            Futures.whenDone(node.appendBarrier(), (index, failure) -> {});
         }
         await().until(() -> node.progress().orElseThrow().written().index() >= end);
         cluster.stop(leader);
