@@ -37,10 +37,10 @@ import dev.quorumgate.storage.directory.DataLayout;
 import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.time.Clock;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -55,7 +55,6 @@ public final class NodeAlarms implements PeerNotifications {
     private static final Logger logger = LoggerFactory.getLogger(NodeAlarms.class);
 
     private static final long FILE_CHECK_MILLIS = 1000;
-    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
 
     private final RaftNode node;
     private final String nodeName;
@@ -231,7 +230,7 @@ public final class NodeAlarms implements PeerNotifications {
             case NOSPACE -> diskMonitor.isReserveFree();
             case CLOCK_SKEW -> controlLoop.isClockInSync(alarm.member());
             case CORRUPT ->
-                node.takeSnapshot(SNAPSHOT_TIMEOUT)
+                node.takeSnapshot(node.snapshotTimeout())
                         .handle((index, failure) -> failure == null)
                         .join();
             case SLOW_DISK -> fsyncMonitor.isLatencyAcceptable();
@@ -282,9 +281,15 @@ public final class NodeAlarms implements PeerNotifications {
     private static DiskSpaceMonitor.NodeControl createDiskMonitorCallbacks(
             RaftNode node, PushAdmission admission, NodeFaults faults, ShutdownHook shutdownHook) {
         return new DiskSpaceMonitor.NodeControl() {
+            private final AtomicBoolean isCompacting = new AtomicBoolean();
+
             @Override
             public void compactLog() {
-                Futures.whenDone(node.compactLog(SNAPSHOT_TIMEOUT), (index, failure) -> {
+                if (isCompacting.getAndSet(true)) {
+                    return; // on a slow disk, the snapshots would queue up
+                }
+                Futures.whenDone(node.compactLog(node.snapshotTimeout()), (index, failure) -> {
+                    isCompacting.set(false);
                     if (failure == null) {
                         logger.atInfo().addKeyValue("index", index).log("deleted the log before the newest snapshot");
                     } else {

@@ -4,7 +4,6 @@ import dev.quorumgate.cluster.model.BackupSource;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NoQuorumException;
 import dev.quorumgate.cluster.model.NodeException;
-import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.snapshot.PinnedSnapshot;
 import dev.quorumgate.state.view.StateView;
@@ -29,10 +28,8 @@ import org.slf4j.LoggerFactory;
 public final class NodeBackups implements BackupSource {
     private static final Logger logger = LoggerFactory.getLogger(NodeBackups.class);
 
-    private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);
-
-    /** A snapshot reads the whole store, so a fixed timeout would fail every backup of a large store on a slow disk. */
-    private static final long READ_BYTES_PER_SECOND_MIN = 1 << 20;
+    /** How long a backup that may be stale waits for a new snapshot. */
+    private static final Duration STALE_AFTER = Duration.ofSeconds(30);
 
     private final String nodeName;
     private final String version;
@@ -57,7 +54,7 @@ public final class NodeBackups implements BackupSource {
         }
         long startNanos = System.nanoTime();
         try (PinnedSnapshot snapshot =
-                raft.pinSnapshot(allowStale ? SNAPSHOT_TIMEOUT : snapshotTimeout(), allowStale)) {
+                raft.pinSnapshot(allowStale ? STALE_AFTER : raft.snapshotTimeout(), allowStale)) {
             BackupWriter writer = new BackupWriter(out, buildManifest(snapshot));
             RecordCursor records = snapshot.records();
             while (records.next()) {
@@ -73,12 +70,6 @@ public final class NodeBackups implements BackupSource {
                     .log("read a snapshot for a backup");
             return snapshot.groupCount();
         }
-    }
-
-    private Duration snapshotTimeout() {
-        long storeBytes =
-                raft.statistics().map(ReplicationStatistics::storeBytes).orElse(0L);
-        return SNAPSHOT_TIMEOUT.plusSeconds(storeBytes / READ_BYTES_PER_SECOND_MIN);
     }
 
     private void awaitAcknowledgedWrites() throws NoQuorumException, InterruptedException {
