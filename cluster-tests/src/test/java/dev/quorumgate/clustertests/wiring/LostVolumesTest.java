@@ -15,6 +15,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Goal: a node that has lost its data directory bootstraps no empty cluster beside its backups, but can still restore
@@ -61,18 +63,20 @@ class LostVolumesTest {
     }
 
     /** The other member has no backups, but must not bootstrap either. */
-    @Test
-    void clusterStartsOnlyFromBackupIfOneMemberHasBackups(TestRun run) throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"--cluster.auto-join", "--no-cluster.auto-join"})
+    void clusterStartsOnlyFromBackupIfOneMemberHasBackups(String autoJoin, TestRun run) throws Exception {
         Path file = addBackupOf("n1");
         TestCluster cluster = run.cluster()
                 .nodes(2)
-                .flags("--backup.path=" + backups, "--cluster.auto-join")
+                .flags("--backup.path=" + backups, autoJoin)
                 .build();
 
         cluster.startAll();
 
         assertExitsWith(cluster.node("n1"), "--backup.restore-from=" + file);
         cluster.node("n2").log().awaitMessage("bootstrap is waiting for n1");
+        assertThat(cluster.node("n2").isRunning()).isTrue();
         cluster.node("n2").kill();
         for (ClusterNode node : cluster.allNodes()) {
             assertThat(DataLayout.raftDirectory(node.storage())).doesNotExist();
