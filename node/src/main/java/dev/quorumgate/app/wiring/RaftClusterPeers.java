@@ -40,7 +40,8 @@ final class RaftClusterPeers implements ClusterPeers {
                         .map(RaftStatus::term)
                         .orElse(0L),
                 node.followers(),
-                readiness.isDrained() || node.divergence().isPresent(),
+                readiness.isDrained(),
+                node.divergence().isPresent(),
                 node.fencingState().isFenced(),
                 node.recordedLogFormat(),
                 Duration.between(

@@ -61,7 +61,7 @@ final class LeaderHandover {
         if (isInProgress || nextAttemptNanos - nanoTime.getAsLong() > 0) {
             return;
         }
-        boolean isOutOfService = local.isOutOfService();
+        boolean isOutOfService = local.isDrained() || local.isDiverged();
         ClusterView view = ClusterView.of(
                 local.members(),
                 voters.stream().filter(leaderTerm::hasRecentReport).flatMap(voter -> voter.recentReport().stream()));
@@ -72,6 +72,10 @@ final class LeaderHandover {
                 .filter(voter -> isOutOfService
                         || isCorrupt
                         || voters.stream().anyMatch(other -> canReachPartitionedMember(voter, other, leaderTerm)))
+                // A drain must not cut off a member that this node reaches. A shutdown transfers leadership anyway.
+                .filter(voter -> !local.isDrained()
+                        || local.isDiverged()
+                        || view.connectivity().linksFrom(voter.self().id()).isEmpty())
                 .filter(voter -> voter.isReady() && voter.impairmentReason().isEmpty())
                 .findFirst()
                 .ifPresent(successor -> transferTo(successor.self().id(), isOutOfService || isCorrupt));

@@ -14,7 +14,6 @@ import java.util.Optional;
  *
  * @param leaderTerm the term in which this node is the leader, or 0 if it is not the leader
  * @param followers the other members' replication status, if this node is the leader
- * @param isOutOfService true if this node is drained or diverged, and so should not lead
  * @param recordedFormat the highest log format of the applied entries
  * @param timeAhead how far the latest entry's timestamp is ahead of this node's clock; usually negative
  * @param quota the table quota recorded in the latest entry
@@ -25,7 +24,8 @@ public record LocalState(
         Optional<NodeId> leader,
         long leaderTerm,
         List<Follower> followers,
-        boolean isOutOfService,
+        boolean isDrained,
+        boolean isDiverged,
         boolean isFenced,
         int recordedFormat,
         Duration timeAhead,

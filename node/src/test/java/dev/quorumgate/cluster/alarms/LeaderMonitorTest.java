@@ -124,6 +124,7 @@ class LeaderMonitorTest {
                             leaderTerm,
                             List.of(),
                             false,
+                            false,
                             isFenced,
                             0,
                             Duration.ZERO,

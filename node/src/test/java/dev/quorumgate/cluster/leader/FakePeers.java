@@ -25,6 +25,7 @@ final class FakePeers implements ClusterPeers {
     boolean isLeader = true;
     long term = 7;
     boolean isDrained;
+    boolean isDiverged;
     int recordedFormat;
     TableQuota quota = TableQuota.UNLIMITED;
     Duration timeAhead = Duration.ZERO;
@@ -39,6 +40,7 @@ final class FakePeers implements ClusterPeers {
                 isLeader ? term : 0,
                 List.of(),
                 isDrained,
+                isDiverged,
                 false,
                 recordedFormat,
                 timeAhead,

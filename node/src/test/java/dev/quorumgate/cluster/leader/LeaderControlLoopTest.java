@@ -294,6 +294,19 @@ class LeaderControlLoopTest {
     }
 
     @Test
+    void onlyDivergedLeaderTransfersToVoterWithBrokenLink() {
+        n2.withUnreachablePeer("n3");
+        n3.withUnreachablePeer("n2");
+        peers.isDrained = true;
+        runRounds(3, n2, n3);
+        assertThat(peers.transfers).isEmpty();
+
+        peers.isDiverged = true;
+        runRounds(1, n2, n3);
+        assertThat(peers.transfers).hasSize(1);
+    }
+
+    @Test
     void drainedLeaderDoesNotTransferToStuckVoter() {
         SampleReport stuck = sampleReport("n2").appliedIndex(39);
         SampleReport drained = sampleReport("n3").overdueIndex(40).markDrained();

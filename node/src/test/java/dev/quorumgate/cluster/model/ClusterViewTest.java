@@ -50,6 +50,20 @@ class ClusterViewTest {
     }
 
     @Test
+    void namesLinkToUnreachableMemberOnlyWhileLeaderHearsFromIt() {
+        SampleReport follower = SampleReport.of("n1").withUnreachablePeer("n3");
+        for (Duration silence : List.of(Duration.ofMillis(400), Duration.ofSeconds(2))) {
+            SampleReport leader =
+                    SampleReport.of("n2").role(RaftStatus.Role.LEADER).withFollower("n3", 0, silence);
+
+            ClusterView view = gatherReports(Map.of("n1", follower, "n2", leader));
+
+            assertThat(view.describeBrokenLinksAmong(view.configuration().voters()))
+                    .isEqualTo(silence.toSeconds() == 0 ? List.of("n1 cannot reach n3") : List.of());
+        }
+    }
+
+    @Test
     void divergedVoterCompletesQuorumButIsNotHealthy() {
         ClusterView view = viewOf(SampleReport.of("n1"), SampleReport.of("n2").markDiverged());
 
