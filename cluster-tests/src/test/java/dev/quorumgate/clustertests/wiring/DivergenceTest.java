@@ -50,6 +50,11 @@ class DivergenceTest {
             return right.gateway().isLeader() || absent.gateway().isLeader();
         });
         assertServesNoData(run, wrong);
+        Await.untilAsserted(
+                "the Cluster page",
+                () -> assertThat(requireOk(wrong.gateway().get("/cluster")))
+                        .contains("Degraded: 2 of 3 members up.")
+                        .doesNotContain("No leader"));
         push(wrong, "/job/forwarded", "m 1\n");
         Await.untilAsserted(
                 "only the diverged member has an alarm",
@@ -72,12 +77,11 @@ class DivergenceTest {
     }
 
     private static void assertServesNoData(TestRun run, ClusterNode node) throws Exception {
-        for (String path : List.of("/metrics", "/api/v1/metrics", "/api/v2/groups", "/-/ready")) {
+        for (String path : List.of("/metrics", "/api/v1/metrics", "/api/v2/groups", "/-/ready", "/", "/groups")) {
             Response response = node.gateway().get(path);
             assertThat(response.status()).as("%s", response).isEqualTo(503);
             assertThat(response.text()).contains(REASON);
         }
-        assertThat(requireOk(node.gateway().get("/groups"))).contains(REASON).doesNotContain("job/a");
         assertThat(node.gateway().nodeMetrics().valueOf("quorumgate_alarm")).isEqualTo(1);
         Cli.Result backup = InProcessCli.of(node)
                 .run(

@@ -142,7 +142,8 @@ public final class DivergenceMonitor {
         alarms.raise(
                 Alarm.Kind.DIVERGED,
                 self.name(),
-                "its " + difference + ", so it serves no reads; keep its data directory for analysis, and replace it:"
+                "its " + difference
+                        + ", so it serves no reads. Stop it, keep its data directory for analysis, start it with an empty one, and run:"
                         + " quorumgate member replace " + self.name());
     }
 

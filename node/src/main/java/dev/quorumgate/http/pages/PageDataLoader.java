@@ -81,6 +81,12 @@ public final class PageDataLoader {
         boolean isUpToDate() {
             return stalenessWarning.isEmpty();
         }
+
+        /** Returns whether this node follows a leader. A diverged node does so without confirming any read. */
+        boolean isInTouchWithLeader(NodeReport localReport) {
+            return isUpToDate()
+                    || (localReport.isDiverged() && localReport.leader().isPresent());
+        }
     }
 
     private record ReadResult(StateView stateView, Optional<StalenessWarning> stalenessWarning) {}
@@ -177,7 +183,7 @@ public final class PageDataLoader {
                 readThemeCookie(ctx),
                 Requests.baseUrl(ctx, web),
                 web.prometheusUrl(),
-                HealthSummary.of(loaded.data.members(), loaded.isUpToDate()),
+                HealthSummary.of(loaded.data.members(), loaded.isInTouchWithLeader(localReport)),
                 loaded.data.now(),
                 notices,
                 Requests.permissions(ctx, loaded.stateView()),

@@ -40,7 +40,7 @@ public final class VerifyCommand extends OnlineCommand {
                         .build());
         printReport(buildReport(reply));
         if (!reply.getEqual() && reply.getDifferencesCount() > 0) {
-            printMessage("replace the member that differs from the majority: quorumgate member replace");
+            printMessage("for the next steps, see: quorumgate alarm list");
         }
         return reply.getEqual() ? ExitCode.DONE : ExitCode.FAILED;
     }
