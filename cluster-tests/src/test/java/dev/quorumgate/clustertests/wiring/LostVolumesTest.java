@@ -72,7 +72,9 @@ class LostVolumesTest {
                 .flags("--backup.path=" + backups, autoJoin)
                 .build();
 
-        cluster.startAll();
+        cluster.node("n1").start();
+        cluster.node("n1").log().awaitMessage("--backup.restore-from=" + file);
+        cluster.node("n2").start();
 
         assertExitsWith(cluster.node("n1"), "--backup.restore-from=" + file);
         cluster.node("n2").log().awaitMessage("bootstrap is waiting for n1");

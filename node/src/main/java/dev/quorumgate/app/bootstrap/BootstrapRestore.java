@@ -10,6 +10,7 @@ import dev.quorumgate.storage.rocks.WorkingCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,10 +42,18 @@ public final class BootstrapRestore {
     /** Returns whether a new cluster with this node must start from a backup. */
     public static boolean isRequired(NodeConfig config, DataDirectory directory)
             throws IOException, InterruptedException {
-        return config.restoreFrom().isPresent()
-                || (!hasData(directory)
-                        && config.cluster().joinAddresses().isEmpty()
-                        && EarlierBackups.findNewest(config).isPresent());
+        if (config.restoreFrom().isPresent()
+                || hasData(directory)
+                || !config.cluster().joinAddresses().isEmpty()) {
+            return config.restoreFrom().isPresent();
+        }
+        // The final message needs a response from every member, and the others may exit first.
+        Optional<Path> newest = EarlierBackups.findNewest(config);
+        newest.ifPresent(file -> logger.warn(
+                "this node has backups, but no data. Unless other members still have data, start all members with the"
+                        + " same backup, such as --backup.restore-from={}",
+                file));
+        return newest.isPresent();
     }
 
     /** Throws if this node, which has no data, is known not to start, without asking other members. */
