@@ -45,6 +45,8 @@ class BrokenLinkTest {
         assertThat(requireOk(second.gateway().get("/cluster"))).contains("Degraded: 3 of 3 members up, " + link);
         Await.until(
                 "the metric follows", () -> leader.gateway().nodeMetrics().valueOf("quorumgate_raft_tolerance") == 0);
+        assertThat(leader.gateway().nodeMetrics().valueOf("quorumgate_raft_link_broken"))
+                .isEqualTo(1);
 
         network.blockPort(second, first, raftPort);
         awaitStatus(cli, second + " cannot reach the Raft port of " + first);

@@ -40,7 +40,8 @@ public final class VerifyCommand extends OnlineCommand {
                         .build());
         printReport(buildReport(reply));
         if (!reply.getEqual() && reply.getDifferencesCount() > 0) {
-            printMessage("for the next steps, see: quorumgate alarm list");
+            printMessage(
+                    "replace the member that differs from the majority; for the steps, see: quorumgate alarm list");
         }
         return reply.getEqual() ? ExitCode.DONE : ExitCode.FAILED;
     }
