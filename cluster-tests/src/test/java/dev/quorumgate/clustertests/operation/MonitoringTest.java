@@ -85,6 +85,7 @@ class MonitoringTest {
     private static final List<String> EXPECTED_ALERTS = List.of(
             "QuorumgateDiskLow{instance=n3, job=quorumgate}",
             "QuorumgateNoSpace{job=quorumgate, member=n3}",
+            "QuorumgateQuorumAtRisk{job=quorumgate}",
             "QuorumgateJobOverdue{instance=batch-01, job=quorumgate, pushed_job=invoices, schedule_origin=learned}",
             "QuorumgateJobFailing{instance=second, job=quorumgate, pushed_job=team}",
             "QuorumgateBackupOld{job=quorumgate}",

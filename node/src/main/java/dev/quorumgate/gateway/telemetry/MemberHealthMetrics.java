@@ -4,11 +4,13 @@ import static java.util.stream.Collectors.toMap;
 
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.quorum.BrokenLink;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Exposes the health of the members and of their links, and the failure tolerance, as the leader sees them. */
 final class MemberHealthMetrics {
@@ -32,7 +34,7 @@ final class MemberHealthMetrics {
                 .help("On the leader: 1 if a running member cannot connect to another; absent otherwise.")
                 .labelNames("member", "peer")
                 .callback(callback -> viewIfLeader.get().stream()
-                        .flatMap(view -> view.connectivity().brokenLinks().stream())
+                        .flatMap(MemberHealthMetrics::findBrokenLinks)
                         .map(link -> List.of(link.from().name(), link.to().name()))
                         .distinct()
                         .forEach(names -> callback.call(1, names.get(0), names.get(1))))
@@ -46,5 +48,13 @@ final class MemberHealthMetrics {
                         .map(ClusterView::quorumSafety)
                         .ifPresent(safety -> callback.call(safety.tolerance())))
                 .register(registry);
+    }
+
+    /** Omits links to members that the leader cannot reach either. Their last reports say that they run for some seconds. */
+    private static Stream<BrokenLink> findBrokenLinks(ClusterView view) {
+        return view.connectivity().brokenLinks().stream()
+                .filter(link -> view.leaderReport()
+                        .filter(leader -> leader.cannotReach(link.to()))
+                        .isEmpty());
     }
 }

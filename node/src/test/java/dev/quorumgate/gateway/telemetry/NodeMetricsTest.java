@@ -54,6 +54,12 @@ class NodeMetricsTest {
         assertThat(valuesByLabel(TOLERANCE)).containsExactly(Map.entry("", 0.0));
         assertThat(valuesByLabel("quorumgate_raft_link_broken")).isEqualTo(Map.of("n2n3", 1.0));
 
+        leader.withUnreachablePeer("n3");
+        view.set(viewOf(leader, SampleReport.of("n2").withUnreachablePeer("n3"), SampleReport.of("n3")));
+        assertThat(valuesByLabel("quorumgate_raft_link_broken"))
+                .as("n3 has just stopped")
+                .isEmpty();
+
         view.set(viewOf(leader));
         assertThat(valuesByLabel(TOLERANCE)).containsExactly(Map.entry("", -1.0));
     }
