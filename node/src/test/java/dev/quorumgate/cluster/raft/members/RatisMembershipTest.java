@@ -87,6 +87,26 @@ class RatisMembershipTest {
         assertThat(cluster.readGroupCount(joining)).isEqualTo(cluster.pushCount());
     }
 
+    @Test
+    void electsLeaderDuringUncommittedPromotion() throws Exception {
+        Member joining = cluster.startJoiningNode("n4");
+        cluster.changeMembership(cluster.members().withNonVoter(joining));
+        await().until(cluster.node(joining)::isMember);
+        ClusterConfiguration members = cluster.members();
+        RaftNode leader = cluster.node(cluster.leader());
+        Member stopped = cluster.follower();
+        cluster.stop(stopped);
+        cluster.stop(joining);
+        assertThat(leader.changeConfiguration(members, members.withMemberPromoted(joining), "test", progress -> {}))
+                .failsWithin(TIMEOUT);
+        await().until(() -> !leader.isLeader());
+
+        cluster.start(stopped);
+
+        cluster.push();
+        assertThat(cluster.members().voters()).contains(joining);
+    }
+
     @Tag("long")
     @Test
     void nonVotersStayNonVotersAfterRestartsAndChanges() throws Exception {
