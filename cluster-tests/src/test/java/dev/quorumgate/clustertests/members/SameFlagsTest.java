@@ -72,13 +72,13 @@ class SameFlagsTest {
     }
 
     @Test
-    void bootstrapFailsIfOnlySomeMembersRestoreBackup(TestRun run) throws Exception {
+    void bootstrapWaitsIfOnlySomeMembersRestoreBackup(TestRun run) throws Exception {
         TestCluster cluster =
                 run.cluster().nodeFlags("n1", "--backup.restore-from=saved.qgb").build();
         cluster.node("n1").start();
         cluster.node("n2").start();
 
-        assertThat(cluster.node("n2").process().awaitExit()).isNotZero();
-        cluster.node("n2").log().awaitMessage("set --backup.restore-from on all of them");
+        cluster.node("n2").log().awaitMessage("set --backup.restore-from on all members");
+        assertThat(cluster.node("n2").gateway().isReady()).isFalse();
     }
 }
