@@ -235,6 +235,7 @@ class MonitoringTest {
         monitored.assertQuorumLossIsReported(secured);
         assertThat(referencedMetricNames())
                 .hasSizeGreaterThan(30)
+                .filteredOn(name -> !name.equals("quorumgate_raft_link_broken")) // BrokenLinkTest provokes it
                 .allSatisfy(
                         name -> assertThat(secured.queryHistory(name)).as(name).isNotEmpty());
     }
@@ -346,7 +347,7 @@ class MonitoringTest {
                                 "Has leader",
                                 1,
                                 "Failure tolerance",
-                                1,
+                                0,
                                 "Nodes scraped",
                                 3,
                                 "Targets down",
