@@ -297,6 +297,7 @@ class LeaderControlLoopTest {
     void onlyDivergedLeaderTransfersToVoterWithBrokenLink() {
         n2.withUnreachablePeer("n3");
         n3.withUnreachablePeer("n2");
+        runRounds(1, n2, n3);
         peers.isDrained = true;
         runRounds(3, n2, n3);
         assertThat(peers.transfers).isEmpty();
