@@ -149,6 +149,7 @@ public final class HeapMonitor implements Closeable {
     private boolean hasGrown;
     private long shrinkingMillis;
     private long storeBytesAtGc;
+    private long usedBytesAtGc;
     private long lastUsed = -1;
 
     /**
@@ -242,6 +243,10 @@ public final class HeapMonitor implements Closeable {
         if (measured != lastUsed) { // never offer the same headroom twice
             reads.limitCacheGrowth(Math.max(0, clearThresholdBytes - measured));
             lastUsed = measured;
+        }
+        if (phase == Phase.COLLECTED_TWICE) {
+            // This check decides on the alarm. A young GC since the full GC reports garbage as used memory.
+            measured = Math.min(measured, usedBytesAtGc);
         }
         long used = measured - retainedByReads;
         retainedByReads = 0;
@@ -353,6 +358,7 @@ public final class HeapMonitor implements Closeable {
         checksSinceGc = 0;
         storeBytesAtGc = contents.storeBytes();
         fullGc.run();
+        usedBytesAtGc = usedBytes.getAsLong();
     }
 
     private void raiseAlarm(long used) {

@@ -95,6 +95,19 @@ class HeapMonitorTest {
     }
 
     @Test
+    void garbageCreatedAfterLastFullGcRaisesNoAlarm() {
+        used = 72;
+        cached = 10;
+        runChecks(2);
+        assertThat(collections).isEqualTo(2);
+
+        garbage = 9;
+        runChecks(1);
+
+        assertThat(alarmCount).isZero();
+    }
+
+    @Test
     void requestBurstRaisesAlarmOnlyIfHeapIsNearlyExhausted() {
         used = 89;
         requestBytes = 20;
