@@ -284,7 +284,7 @@ public final class HeapMonitor implements Closeable {
             return; // constant GCs would keep the node from catching up
         }
         releaseReadMemoryAndGc();
-        if (usedBytes.getAsLong() - retainedByReads >= CRITICAL_RATIO * maxBytes) {
+        if (usedBytesAtGc - retainedByReads >= CRITICAL_RATIO * maxBytes) {
             recordSecondGc();
         } else {
             hasGrown = false;
@@ -341,7 +341,7 @@ public final class HeapMonitor implements Closeable {
         } else if (checksSinceGc >= gcIntervalChecks) {
             gcIntervalChecks = Math.min(2 * gcIntervalChecks, GC_INTERVAL_CHECKS_MAX);
             releaseReadMemoryAndGc();
-            long usedAfterGc = usedBytes.getAsLong() - retainedByReads;
+            long usedAfterGc = usedBytesAtGc - retainedByReads;
             if (usedAfterGc >= clearThresholdBytes) {
                 raiseAlarm(usedAfterGc); // the updated figure shows an operator how much more to delete
             }
