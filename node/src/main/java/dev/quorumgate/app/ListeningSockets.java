@@ -1,21 +1,13 @@
 package dev.quorumgate.app;
 
+import dev.quorumgate.common.grpc.SocketTable;
 import dev.quorumgate.config.ListenAddress;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.file.Files;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The listening TCP sockets in a running node's network namespace, as listed in {@code /proc} on Linux. A test bind
@@ -23,12 +15,6 @@ import java.util.stream.Stream;
  * sandboxed process cannot read another process's file descriptors.
  */
 final class ListeningSockets {
-    private static final Pattern USER = Pattern.compile("(?m)^Uid:\\s+(\\d+)");
-
-    /** Matches a row of {@code net/tcp} or {@code net/tcp6} in the LISTEN state (0A). */
-    private static final Pattern LISTENER = Pattern.compile(
-            " *\\d+: (?<host>\\p{XDigit}+):(?<port>\\p{XDigit}+) \\S+ 0A \\S+ \\S+ \\S+ +(?<user>\\d+) .*");
-
     private final List<ListenAddress> nodeAddresses = new ArrayList<>();
     private final List<ListenAddress> otherAddresses = new ArrayList<>();
 
@@ -41,18 +27,16 @@ final class ListeningSockets {
      */
     static Optional<ListeningSockets> read(Path procDirectory) {
         try {
-            Matcher user = USER.matcher(Files.readString(procDirectory.resolve("status")));
-            if (!user.find()) {
-                return Optional.empty();
-            }
+            SocketTable table = new SocketTable(procDirectory);
+            long nodeUser = table.readUser();
             ListeningSockets sockets = new ListeningSockets();
-            for (Path table : List.of(procDirectory.resolve("net/tcp"), procDirectory.resolve("net/tcp6"))) {
-                if (Files.exists(table)) { // IPv6 can be disabled
-                    sockets.readSocketTable(table, user.group(1));
-                }
+            for (SocketTable.Socket listener : table.readListeners()) {
+                InetSocketAddress address = listener.address();
+                (listener.user() == nodeUser ? sockets.nodeAddresses : sockets.otherAddresses)
+                        .add(new ListenAddress(address.getAddress().getHostAddress(), address.getPort()));
             }
             return Optional.of(sockets);
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException e) {
             return Optional.empty();
         }
     }
@@ -64,23 +48,5 @@ final class ListeningSockets {
     boolean mayConflictWith(ListenAddress address) {
         return !nodeAddresses.contains(address.resolve())
                 && otherAddresses.stream().anyMatch(address::overlaps);
-    }
-
-    private void readSocketTable(Path table, String nodeUser) throws IOException {
-        try (Stream<String> rows = Files.lines(table)) {
-            for (Matcher row :
-                    rows.map(LISTENER::matcher).filter(Matcher::matches).toList()) {
-                ListenAddress address =
-                        new ListenAddress(parseHost(row.group("host")), Integer.parseInt(row.group("port"), 16));
-                (nodeUser.equals(row.group("user")) ? nodeAddresses : otherAddresses).add(address);
-            }
-        }
-    }
-
-    /** Parses a hexadecimal IP address, which the kernel prints as 32-bit words in native byte order. */
-    private static String parseHost(String hex) throws UnknownHostException {
-        ByteBuffer bytes = ByteBuffer.allocate(hex.length() / 2).order(ByteOrder.nativeOrder());
-        bytes.asIntBuffer().put(ByteBuffer.wrap(HexFormat.of().parseHex(hex)).asIntBuffer());
-        return InetAddress.getByAddress(bytes.array()).getHostAddress();
     }
 }

@@ -31,6 +31,7 @@ import dev.quorumgate.app.wiring.NodeBackups;
 import dev.quorumgate.app.wiring.NodeHealthState;
 import dev.quorumgate.app.wiring.NodeReporter;
 import dev.quorumgate.app.wiring.NodeTls;
+import dev.quorumgate.app.wiring.PortRestriction;
 import dev.quorumgate.app.wiring.RulesFileSync;
 import dev.quorumgate.app.wiring.ScheduledBackups;
 import dev.quorumgate.cluster.alarms.DiskSpaceMonitor;
@@ -48,6 +49,7 @@ import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
+import dev.quorumgate.common.grpc.LocalCallers;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.common.grpc.RpcServer;
 import dev.quorumgate.common.grpc.RpcTls;
@@ -156,6 +158,7 @@ final class NodeAssembly implements Closeable {
             NodeAlarms alarms,
             Optional<RulesFileSync> rulesSync,
             StartupGate gate,
+            PortRestriction portRestriction,
             StateReader reader,
             CommandLog commands) {}
 
@@ -247,8 +250,12 @@ final class NodeAssembly implements Closeable {
         BootstrapHandshake handshake = new BootstrapHandshake(nodeIdentity, storage.needsBackup());
         ClusterBootstrap bootstrap =
                 new ClusterBootstrap(config.cluster(), nodeIdentity, client, handshake, build.version());
-        RaftNode node =
-                components.register("replication", createRaftNode(bootstrap, client, tls.map(NodeTls::memberTls)));
+        PortRestriction restriction =
+                new PortRestriction(webConfig, config.cluster().isInsecure());
+        RaftNode node = components.register(
+                "replication",
+                createRaftNode(bootstrap, client, tls.map(NodeTls::memberTls), new LocalCallers(restriction)));
+        restriction.setState(node::latestView);
         supervisor.setFaultListener(new ExitNotice(node, client)::send);
         supervisor.setExitCleanup(node::closeStore);
 
@@ -280,7 +287,8 @@ final class NodeAssembly implements Closeable {
                 .setReadinessCheck(() -> guardedReader
                         .rejectionReason()
                         .or(() -> node.fencingState().fencingReason()));
-        return new Replication(node, channels, client, handshake, bootstrap, alarms, rulesSync, gate, reader, commands);
+        return new Replication(
+                node, channels, client, handshake, bootstrap, alarms, rulesSync, gate, restriction, reader, commands);
     }
 
     /**
@@ -332,6 +340,7 @@ final class NodeAssembly implements Closeable {
                 startRpcServer(
                         config.cluster().adminListenAddress(),
                         tls.map(NodeTls::rpcTls),
+                        new LocalCallers(replication.portRestriction()),
                         List.of(peerEndpoint.bindService(), adminEndpoint.buildServiceDefinition())));
         components.register("health over gRPC", startGrpcHealthUpdates(rpc));
 
@@ -390,6 +399,7 @@ final class NodeAssembly implements Closeable {
                 InitialRules.await(sync, storage.nodeIdentity(), this::reportWaitingForOperator);
             }
         }
+        replication.portRestriction().markCaughtUp();
         replication.gate().open();
     }
 
@@ -478,7 +488,8 @@ final class NodeAssembly implements Closeable {
         close();
     }
 
-    private RaftNode createRaftNode(ClusterBootstrap bootstrap, PeerClient client, Optional<MutualTls> tls) {
+    private RaftNode createRaftNode(
+            ClusterBootstrap bootstrap, PeerClient client, Optional<MutualTls> tls, LocalCallers localCallers) {
         NodeConfig.Cluster cluster = config.cluster();
         String listenHost = cluster.listenAddress().host();
         RaftSettings settings = new RaftSettings(
@@ -489,6 +500,7 @@ final class NodeAssembly implements Closeable {
                 listenHost.isEmpty() ? "0.0.0.0" : listenHost,
                 cluster.listenAddress().port(),
                 tls,
+                localCallers,
                 config.storage(),
                 config.push().commandBytesMax(),
                 config.push().timeout(),
@@ -516,6 +528,7 @@ final class NodeAssembly implements Closeable {
                 refusals,
                 () -> webUrl,
                 rulesFile,
+                replication.gate()::isOpen,
                 Clock.systemUTC(),
                 startedAt);
         return new NodeAdmin(
@@ -700,9 +713,13 @@ final class NodeAssembly implements Closeable {
     }
 
     private RpcServer startRpcServer(
-            ListenAddress address, Optional<RpcTls> tls, List<ServerServiceDefinition> services) throws IOException {
+            ListenAddress address,
+            Optional<RpcTls> tls,
+            LocalCallers localCallers,
+            List<ServerServiceDefinition> services)
+            throws IOException {
         try {
-            return RpcServer.start(address.toSocketAddress(), tls, messageBytesMax(), services);
+            return RpcServer.start(address.toSocketAddress(), tls, localCallers, messageBytesMax(), services);
         } catch (IOException | RuntimeException e) {
             throw BindCheck.toBindError("--admin.listen-address", address, e);
         }

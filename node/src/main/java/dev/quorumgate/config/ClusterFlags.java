@@ -2,6 +2,7 @@ package dev.quorumgate.config;
 
 import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.common.text.ShellQuoting;
 import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.storage.directory.DataDirectory;
 import java.nio.file.Path;
@@ -57,7 +58,8 @@ final class ClusterFlags {
             Path storage,
             boolean autoJoins,
             Optional<NodeConfig.TlsFiles> tls,
-            Optional<NodeConfig.TlsFiles> adminTls) {
+            Optional<NodeConfig.TlsFiles> adminTls,
+            boolean isInsecure) {
         Optional<Member> listedSelf = members.flatMap(this::findSelf);
         listedSelf.ifPresent(self -> {
             checkAdvertisedAddress(Flag.CLUSTER_ADVERTISE_ADDRESS, Member.RAFT_PORT, self, self.raftAddress());
@@ -73,7 +75,7 @@ final class ClusterFlags {
                         memberList.members().stream().map(Member::adminAddress).toList())
                 .orElseGet(() ->
                         joinAddresses.stream().map(ListenAddress::toString).toList());
-        return new NodeConfig.Cluster(
+        NodeConfig.Cluster cluster = new NodeConfig.Cluster(
                 self,
                 // A returning member also joins. The member list then only provides this node's address.
                 members.filter(memberList -> joinTargets.isEmpty()).orElseGet(() -> new InitialMembers(List.of(self))),
@@ -85,7 +87,38 @@ final class ClusterFlags {
                 deriveListenAddress(Flag.ADMIN_LISTEN_ADDRESS, self, self.adminPort(), listedSelf.isPresent())
                         .orElse(adminListen),
                 tls,
-                adminTls);
+                adminTls,
+                isInsecure);
+        // After another error, the addresses may be placeholders.
+        if (tls.isEmpty() && !isInsecure && errors.isEmpty()) {
+            requireLoopback(cluster);
+        }
+        return cluster;
+    }
+
+    /** Rejects ports without certificates that other machines can reach. */
+    private void requireLoopback(NodeConfig.Cluster cluster) {
+        List<String> open = Stream.of(cluster.listenAddress(), cluster.adminListenAddress())
+                .filter(address -> address.isWildcard() || !resolvesToLoopback(address.host()))
+                .map(ListenAddress::toString)
+                .toList();
+        if (open.isEmpty()) {
+            return;
+        }
+        String hosts = Stream.concat(
+                        cluster.initialMembers().members().stream().map(Member::host),
+                        joinAddresses.stream().map(ListenAddress::host))
+                .filter(host -> !host.isEmpty())
+                .distinct()
+                .map(ShellQuoting::quote)
+                .collect(Collectors.joining(" "));
+        errors.add(
+                Flag.CLUSTER_TLS_DIR,
+                "required, because anyone who can reach " + String.join(" or ", open)
+                        + " could read and wipe all groups. Create certificates with 'quorumgate tls init' and"
+                        + " 'quorumgate tls node " + hosts + "', and give each node its directory. To run without them,"
+                        + " as a member of a cluster that has none, set " + Flag.CLUSTER_INSECURE + " or "
+                        + Flag.CLUSTER_INSECURE.environmentVariable() + "=true");
     }
 
     /** Returns the admin port without reading the data directory. */

@@ -110,6 +110,10 @@ enum Flag {
             "Raft address advertised to other nodes, as HOST[:PORT]. Set it on a single node to let new"
                     + " members connect. Defaults to this node's entry in --cluster.initial-members, or to this"
                     + " machine with --cluster.join."),
+    CLUSTER_INSECURE(
+            "--cluster.insecure=false",
+            "Let the Raft and admin ports listen on a network address without certificates. Whoever can"
+                    + " reach them can then read and wipe all groups, despite passwords and access rules."),
     CLUSTER_TLS_DIR(
             "--cluster.tls-dir=",
             "Directory containing tls.crt, tls.key and ca.crt, as created by 'quorumgate tls node'."

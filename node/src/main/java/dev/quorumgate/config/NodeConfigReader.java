@@ -89,7 +89,8 @@ public final class NodeConfigReader {
                 Optional.of(values.get(Flag.CLUSTER_INITIAL_MEMBERS)).filter(list -> !list.isEmpty()),
                 !values.get(Flag.CLUSTER_JOIN).isEmpty(),
                 values.asArguments().stream()
-                        .filter(flag -> flag.matches("--(web\\.config\\.file|(cluster|admin)\\.tls-).*"))
+                        .filter(flag ->
+                                flag.matches("--(web\\.config\\.file|cluster\\.insecure|(cluster|admin)\\.tls-).*"))
                         .toList(),
                 errors.isEmpty()
                         ? Optional.empty()
@@ -328,7 +329,12 @@ public final class NodeConfigReader {
                     Flag.ADMIN_TLS_CERT_FILE,
                     "the other members use this port, too, so it needs --cluster.tls-cert-file, -key-file and -ca-file");
         }
-        return clusterFlags.read(storage, readBoolean(Flag.CLUSTER_AUTO_JOIN), tls, adminTls.or(() -> tls));
+        return clusterFlags.read(
+                storage,
+                readBoolean(Flag.CLUSTER_AUTO_JOIN),
+                tls,
+                adminTls.or(() -> tls),
+                readBoolean(Flag.CLUSTER_INSECURE));
     }
 
     private Optional<NodeConfig.TlsFiles> readAdminTls() {

@@ -13,6 +13,7 @@ import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.cluster.log.StoreFullException;
 import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.common.grpc.LocalCallers;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.common.grpc.RpcServer;
 import dev.quorumgate.gateway.audit.AuditLog;
@@ -129,6 +130,7 @@ class HttpAdminParityTest {
         adminPort = RpcServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
                 Optional.empty(),
+                LocalCallers.EVERYONE,
                 1 << 20,
                 List.of(ServerInterceptors.intercept(admin.buildServiceDefinition(), new StatusCodeRecorder())));
     }

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks the member names and addresses that a node derives from minimal flags, on machines with different hosts files.
@@ -158,9 +159,44 @@ class ClusterFlagsTest {
                 .contains(new NodeConfig.TlsFiles(Path.of("tls/tls.crt"), Path.of("tls/tls.key"), Path.of("all.pem")));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            DNS    | initial-members=host1,host2,host3 | host2:9191 or host2:9192 | host1 host2 host3
+            DEBIAN | initial-members=host1,host2,host3 | :9191 or :9192           | host1 host2 host3
+            DNS    | join=host1                        | host2:9191 or host2:9192 | host2 host1
+            DNS    | advertise-address=host2           | host2:9191 or host2:9192 | host2
+            DNS    | listen-address=10.0.0.2:9191      | 10.0.0.2:9191            | 10.0.0.2
+            """)
+    void networkAddressNeedsCertificatesOrInsecureFlag(FakeMachine machine, String flags, String open, String hosts)
+            throws Exception {
+        assertThatThrownBy(() -> readConfig(machine, flags + " insecure=false"))
+                .hasMessageContainingAll(
+                        "can reach " + open, "'quorumgate tls node " + hosts + "'", "--cluster.insecure");
+        assertThat(readConfig(machine, flags + " insecure=false tls-dir=tls")
+                        .cluster()
+                        .tls())
+                .isPresent();
+        assertThat(readConfig(machine, flags + " insecure").cluster().isInsecure())
+                .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"node-id=n1", "join=127.0.0.1:9292", "initial-members=n1=localhost,n2=host2:9291:9292 node-id=n2"
+            })
+    void loopbackAddressesNeedNoCertificates(String flags) throws Exception {
+        assertThat(readConfig(FakeMachine.DEBIAN, flags + " insecure=false")
+                        .cluster()
+                        .tls())
+                .isEmpty();
+    }
+
     private NodeConfig readConfig(FakeMachine machine, String flags) throws InvalidConfigException {
         List<String> arguments =
                 Stream.of(flags.split(" ", -1)).map(flag -> "--cluster." + flag).toList();
-        return NodeConfigReader.read(arguments, Map.of("QUORUMGATE_STORAGE_PATH", storage.toString()), machine);
+        return NodeConfigReader.read(
+                arguments,
+                Map.of("QUORUMGATE_STORAGE_PATH", storage.toString(), "QUORUMGATE_CLUSTER_INSECURE", "true"),
+                machine);
     }
 }

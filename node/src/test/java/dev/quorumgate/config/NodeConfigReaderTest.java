@@ -50,7 +50,10 @@ class NodeConfigReaderTest {
     @Test
     void initialMemberRejoinsByAddingJoinFlag() throws InvalidConfigException {
         NodeConfig.Cluster cluster = readConfig(
-                        "--cluster.node-id=n2", "--cluster.initial-members=" + MEMBERS, "--cluster.join=host1:9292")
+                        "--cluster.node-id=n2",
+                        "--cluster.initial-members=" + MEMBERS,
+                        "--cluster.join=host1:9292",
+                        "--cluster.insecure")
                 .cluster();
 
         assertThat(cluster.joinAddresses()).containsExactly("host1:9292");
@@ -87,6 +90,7 @@ class NodeConfigReaderTest {
                 "--web.external-url=https://example.org/x/",
                 "--storage.path=/var/lib/q",
                 "--cluster.node-id=n7",
+                "--cluster.insecure",
                 "--cluster.listen-address=10.0.0.7:1",
                 "--cluster.advertise-address=q7.example:2",
                 "--admin.listen-address=10.0.0.7:3",
@@ -166,7 +170,8 @@ class NodeConfigReaderTest {
 
     @Test
     void listensOnTheAddressInTheMemberList() throws InvalidConfigException {
-        NodeConfig.Cluster cluster = readConfig("--cluster.node-id=n3", "--cluster.initial-members=" + MEMBERS)
+        NodeConfig.Cluster cluster = readConfig(
+                        "--cluster.insecure", "--cluster.node-id=n3", "--cluster.initial-members=" + MEMBERS)
                 .cluster();
 
         assertThat(cluster.isStandalone()).isFalse();
@@ -180,9 +185,10 @@ class NodeConfigReaderTest {
 
     @Test
     void ignoresTheOrderOfTheMemberList() throws InvalidConfigException {
-        NodeConfig.Cluster first =
-                readConfig("--cluster.initial-members=n1=a:1:2,n2=b:1:2").cluster();
-        NodeConfig.Cluster reordered = readConfig("--cluster.node-id=n2", "--cluster.initial-members=n2=b:1, n1=a:1")
+        NodeConfig.Cluster first = readConfig("--cluster.insecure", "--cluster.initial-members=n1=a:1:2,n2=b:1:2")
+                .cluster();
+        NodeConfig.Cluster reordered = readConfig(
+                        "--cluster.insecure", "--cluster.node-id=n2", "--cluster.initial-members=n2=b:1, n1=a:1")
                 .cluster();
 
         assertThat(first.initialMembers().toCanonicalString())
@@ -381,6 +387,7 @@ class NodeConfigReaderTest {
     @Test
     void advertisedAdminPortMayDifferFromListenPort() throws InvalidConfigException {
         NodeConfig.Cluster cluster = readConfig(
+                        "--cluster.insecure",
                         "--cluster.advertise-address=h1:9191",
                         "--admin.listen-address=0.0.0.0:9192",
                         "--admin.advertise-address=h1:19192")

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorumgate.FreePorts;
 import dev.quorumgate.admin.cli.Cli;
 import dev.quorumgate.admin.service.AdminEndpoint;
+import dev.quorumgate.common.grpc.LocalCallers;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.common.grpc.RpcServer;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -112,6 +113,7 @@ public final class JobFixture implements AutoCloseable {
             RpcServer rpcServer = RpcServer.start(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), adminPort),
                     Optional.empty(),
+                    LocalCallers.EVERYONE,
                     1 << 20,
                     List.of(admin.buildServiceDefinition()));
             closers.addAll(List.of(rpcServer::close, admin::close, channels::close));

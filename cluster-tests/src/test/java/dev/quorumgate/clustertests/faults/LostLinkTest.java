@@ -136,8 +136,10 @@ class LostLinkTest {
             network.addNode(host);
             List<String> command = new ArrayList<>(network.commandPrefix(host));
             command.addAll(Program.QUORUMGATE.command(run.tempDirectory(host)));
-            command.addAll(
-                    List.of("--cluster.initial-members=host1,host2,host3", "--storage.path=" + run.directory(host)));
+            command.addAll(List.of(
+                    "--cluster.initial-members=host1,host2,host3",
+                    "--cluster.insecure",
+                    "--storage.path=" + run.directory(host)));
             nodes.put(host, run.newProcess(host, command));
         }
         network.publishNames();

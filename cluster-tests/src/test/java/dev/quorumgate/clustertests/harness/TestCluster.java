@@ -153,6 +153,10 @@ public final class TestCluster {
                 Path storage,
                 List<String> membership) {
             List<String> command = new ArrayList<>(network.commandPrefix(host));
+            if (!network.equals(Network.LOOPBACK)) {
+                // The previous release would reject the flag.
+                command.addAll(List.of("env", "QUORUMGATE_CLUSTER_INSECURE=true"));
+            }
             command.addAll(nodePrefixes.getOrDefault(host, List.of()));
             command.addAll(program.command(run.tempDirectory(processName)));
             List<String> allFlags = new ArrayList<>(List.of(

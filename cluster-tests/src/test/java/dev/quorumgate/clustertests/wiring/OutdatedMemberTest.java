@@ -8,6 +8,7 @@ import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.common.grpc.LocalCallers;
 import dev.quorumgate.common.grpc.RpcServer;
 import dev.quorumgate.proto.admin.NodeReport;
 import dev.quorumgate.proto.peer.GreetReply;
@@ -55,6 +56,7 @@ class OutdatedMemberTest {
         RpcServer server = RpcServer.start(
                 new InetSocketAddress(n2.host(), n2.adminPort()),
                 Optional.empty(),
+                LocalCallers.EVERYONE,
                 1 << 20,
                 List.of(new OtherMember().bindService()));
         run.addCleanup(server::close);

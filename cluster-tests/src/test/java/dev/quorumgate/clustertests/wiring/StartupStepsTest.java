@@ -98,6 +98,7 @@ class StartupStepsTest {
         ClusterNode node = createNode(
                 run,
                 "--storage.trash-size=1GiB",
+                "--cluster.insecure",
                 "--admin.listen-address=:" + FreePorts.allocate(),
                 "--backup.restore-from=missing.qgb");
 

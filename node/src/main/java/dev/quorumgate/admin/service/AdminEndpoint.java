@@ -156,7 +156,8 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         pushes = new PushCalls(pushService);
         top = new TopCalls(admin, reader, new RefusedPushRanking(admin, forwarder, refusals));
         backups = new BackupCalls(backupSource);
-        members = new MembershipCalls(admin, membership, joinFlags, deletions::trashBytesMax);
+        members = new MembershipCalls(
+                admin, membership, joinFlags, deletions::trashBytesMax, diagnostics::fetchAuthConfig);
     }
 
     /**
@@ -175,7 +176,10 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
                 new ForwardingHeader(() -> admin.self().id().toString()));
     }
 
-    /** Applies a rules document like {@code rules apply --yes --if-version}, and returns its warnings. */
+    /**
+     * Applies a rules document like {@code rules apply --if-version}, but also if it locks clients out. Returns its
+     * warnings.
+     */
     public interface RulesApplier {
         List<String> apply(String text, long version, Actor actor) throws Exception;
     }

@@ -81,23 +81,31 @@ final class DiagnoseCalls {
         for (Member member : view.configuration().allMembers()) {
             Optional<AuthenticationConfig> authConfig = forwarder.isSelf(member.name())
                     ? Optional.of(hostDiagnostics.get().authConfig())
-                    : view.reportOf(member.id()).flatMap(report -> fetchAuthConfig(member, deadline));
+                    : view.reportOf(member.id()).flatMap(report -> tryFetchAuthConfig(member, deadline));
             authConfig.ifPresentOrElse(
                     config -> byMember.put(member.name(), config), () -> unknownMembers.add(member.name()));
         }
         return new MemberAuthConfigs(byMember, unknownMembers);
     }
 
-    private Optional<AuthenticationConfig> fetchAuthConfig(Member member, CallDeadline deadline) {
-        DiagnoseRequest request =
-                DiagnoseRequest.newBuilder().setSkipReach(true).build();
+    private Optional<AuthenticationConfig> tryFetchAuthConfig(Member member, CallDeadline deadline) {
         try {
-            DiagnoseReply reply =
-                    forwarder.forwardUnary(member, AdminServiceGrpc.getDiagnoseMethod(), request, deadline);
-            return Optional.of(AuthenticationConfig.fromProto(reply.getLogins()));
+            return Optional.of(fetchAuthConfig(member, deadline));
         } catch (MemberUnreachableException | StatusRuntimeException e) {
             return Optional.empty();
         }
+    }
+
+    /** Fetches the authentication settings of a member, or of a node that is waiting to be added. */
+    AuthenticationConfig fetchAuthConfig(Member node, CallDeadline deadline) throws MemberUnreachableException {
+        if (node.id().equals(admin.self().id())) {
+            return hostDiagnostics.get().authConfig();
+        }
+        DiagnoseRequest request =
+                DiagnoseRequest.newBuilder().setSkipReach(true).build();
+        return AuthenticationConfig.fromProto(forwarder
+                .forwardUnary(node, AdminServiceGrpc.getDiagnoseMethod(), request, deadline)
+                .getLogins());
     }
 
     private DiagnoseReply diagnoseLocalNode(DiagnoseRequest request, CallDeadline deadline) {

@@ -34,6 +34,10 @@ public final class StartupGate {
         opened.complete(true);
     }
 
+    public boolean isOpen() {
+        return opened.isDone();
+    }
+
     public CommandLog wrap(CommandLog log, Duration timeout) {
         return (command, waited, isWanted) -> runWhenOpen(
                 () -> log.append(command, waited, isWanted), timeout.minus(waited), NotAppendedException::new);

@@ -11,6 +11,7 @@ import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.rules.AuthenticationConfig;
+import dev.quorumgate.http.webconfig.ClientAuth;
 import dev.quorumgate.http.webconfig.TlsMaterial;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
@@ -80,10 +81,12 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
     }
 
     static AuthenticationConfig toAuthenticationConfig(WebConfig web) {
+        ClientAuth clientAuth = web.tls().map(tls -> tls.clientAuth()).orElse(ClientAuth.NONE);
         return new AuthenticationConfig(
                 List.copyOf(web.passwords().keySet()),
-                web.tls().filter(tls -> tls.clientAuth().requestsCertificate()).isPresent(),
-                web.verifiesClients());
+                clientAuth.requestsCertificate(),
+                web.verifiesClients(),
+                clientAuth.requestsCertificate() && !clientAuth.requiresCertificate());
     }
 
     private static String fileSystemType(Path storage) {

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Builds this node's status report, for other members and for operators. Thread-safe. */
@@ -36,6 +37,7 @@ public final class NodeReporter {
     private final RefusalLog refusals;
     private final Supplier<String> webUrl;
     private final Optional<RulesFile> rulesFile;
+    private final BooleanSupplier hasStarted;
     private final Clock clock;
     private final Instant startedAt;
 
@@ -48,6 +50,7 @@ public final class NodeReporter {
             RefusalLog refusals,
             Supplier<String> webUrl,
             Optional<RulesFile> rulesFile,
+            BooleanSupplier hasStarted,
             Clock clock,
             Instant startedAt) {
         this.self = self;
@@ -58,6 +61,7 @@ public final class NodeReporter {
         this.refusals = refusals;
         this.webUrl = webUrl;
         this.rulesFile = rulesFile;
+        this.hasStarted = hasStarted;
         this.clock = clock;
         this.startedAt = startedAt;
     }
@@ -119,6 +123,7 @@ public final class NodeReporter {
                         .toList())
                 .setSyncMillis(node.fencingState().syncLatency().toMillis())
                 .setElectionTimeoutMillis(node.settings().electionTimeout().toMillis())
+                .setStarting(!hasStarted.getAsBoolean())
                 .setTakingOver(readiness.isTakingOver())
                 .setUptimeSeconds(Duration.between(startedAt, now).toSeconds())
                 .setClockNanos(TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano())

@@ -187,6 +187,7 @@ final class RatisStarter {
                 .setProperties(voting.extendTimeouts(BoundedAppenders.install(properties)))
                 .setParameters(portFilter.buildServerParameters(
                         new InetSocketAddress(settings.listenHost(), settings.listenPort()),
+                        settings.localCallers(),
                         () -> fencingState.get().isFenced(),
                         voting))
                 .setOption(RaftStorage.StartupOption.RECOVER)

@@ -35,12 +35,14 @@ public final class RpcServer implements Closeable {
      * Starts a server on the given address.
      *
      * @param tls the TLS configuration, or empty for plaintext
+     * @param localCallers who may call a plaintext server on a loopback address
      * @param requestBytesMax the size above which requests are rejected
      * @throws IOException if the address cannot be bound
      */
     public static RpcServer start(
             InetSocketAddress address,
             Optional<RpcTls> tls,
+            LocalCallers localCallers,
             int requestBytesMax,
             List<ServerServiceDefinition> services)
             throws IOException {
@@ -59,6 +61,10 @@ public final class RpcServer implements Closeable {
                     TcpSegmentLimit.BYTES);
         }
         tls.ifPresent(each -> configureTls(builder, each));
+        if (tls.isEmpty() && localCallers.appliesTo(address)) {
+            LocalCallerFilter filter = new LocalCallerFilter(localCallers);
+            builder.addTransportFilter(filter).intercept(filter);
+        }
         services.forEach(service ->
                 health.setStatus(service.getServiceDescriptor().getName(), HealthCheckResponse.ServingStatus.SERVING));
         return new RpcServer(builder.build().start(), health);

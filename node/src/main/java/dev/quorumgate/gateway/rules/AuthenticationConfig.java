@@ -2,20 +2,25 @@ package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.proto.admin.DiagnoseReply;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The parts of a node's web configuration that determine how HTTP clients are identified.
  *
  * @param users the basic auth user names, sorted
  */
-public record AuthenticationConfig(List<String> users, boolean asksForCertificates, boolean verifiesCertificates) {
+public record AuthenticationConfig(
+        List<String> users, boolean asksForCertificates, boolean verifiesCertificates, boolean isCertificateOptional) {
     public AuthenticationConfig {
         users = users.stream().sorted().toList();
     }
 
     public static AuthenticationConfig fromProto(DiagnoseReply.Logins message) {
         return new AuthenticationConfig(
-                message.getUsersList(), message.getAsksForCertificates(), message.getVerifiesCertificates());
+                message.getUsersList(),
+                message.getAsksForCertificates(),
+                message.getVerifiesCertificates(),
+                message.getCertificateIsOptional());
     }
 
     public DiagnoseReply.Logins toProto() {
@@ -23,7 +28,29 @@ public record AuthenticationConfig(List<String> users, boolean asksForCertificat
                 .addAllUsers(users)
                 .setAsksForCertificates(asksForCertificates)
                 .setVerifiesCertificates(verifiesCertificates)
+                .setCertificateIsOptional(isCertificateOptional)
                 .build();
+    }
+
+    /** Returns whether the node checks passwords or client certificates. */
+    public boolean identifiesClients() {
+        return !users.isEmpty() || asksForCertificates;
+    }
+
+    /** Returns a check of clients that {@code other} makes and this node does not, as a noun phrase. */
+    public Optional<String> findMissingCheck(AuthenticationConfig other) {
+        if (users.isEmpty() && !other.users.isEmpty()) {
+            return Optional.of("basic auth");
+        }
+        if (!verifiesCertificates && other.verifiesCertificates) {
+            return Optional.of("verifying client certificates");
+        }
+        return Optional.of("requiring client certificates")
+                .filter(any -> !requiresCertificates() && other.requiresCertificates());
+    }
+
+    private boolean requiresCertificates() {
+        return asksForCertificates && !isCertificateOptional;
     }
 
     /** Returns whether user names come from client certificates, which is never the case when basic auth is enabled. */

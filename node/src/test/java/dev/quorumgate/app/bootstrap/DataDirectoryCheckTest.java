@@ -208,6 +208,7 @@ class DataDirectoryCheckTest {
                         List.of(
                                 "--cluster.node-id=n4",
                                 "--cluster.join=h1:9192",
+                                "--cluster.insecure",
                                 "--cluster.advertise-address=" + address),
                         Map.of())
                 .cluster();
@@ -219,7 +220,11 @@ class DataDirectoryCheckTest {
 
     private static NodeConfig.Cluster clusterConfig(String node, String members) throws Exception {
         return NodeConfigReader.read(
-                        List.of("--cluster.node-id=" + node, "--cluster.initial-members=" + members), Map.of())
+                        List.of(
+                                "--cluster.node-id=" + node,
+                                "--cluster.initial-members=" + members,
+                                "--cluster.insecure"),
+                        Map.of())
                 .cluster();
     }
 }

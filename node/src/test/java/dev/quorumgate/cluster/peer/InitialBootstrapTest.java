@@ -11,6 +11,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.base.PeerRequests;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.ReadIndexResult;
+import dev.quorumgate.common.grpc.LocalCallers;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.common.grpc.RpcServer;
 import dev.quorumgate.proto.peer.IsMemberReply;
@@ -98,7 +99,8 @@ class InitialBootstrapTest {
                         @Override
                         public void onForeignClusterRequest(String clusterId, String peerId) {}
                     });
-            server = RpcServer.start(address, Optional.empty(), 1 << 20, List.of(endpoint.bindService()));
+            server = RpcServer.start(
+                    address, Optional.empty(), LocalCallers.EVERYONE, 1 << 20, List.of(endpoint.bindService()));
             RpcChannels channels = new RpcChannels(Optional.empty());
             PeerClient client = new PeerClient(identity::clusterId, channels);
             resources.push(endpoint);

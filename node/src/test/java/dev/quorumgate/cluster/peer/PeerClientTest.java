@@ -3,6 +3,7 @@ package dev.quorumgate.cluster.peer;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.common.grpc.LocalCallers;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.common.grpc.RpcServer;
 import dev.quorumgate.proto.peer.CurrentTermReply;
@@ -51,7 +52,8 @@ class PeerClientTest {
             }
         };
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        try (RpcServer server = RpcServer.start(address, Optional.empty(), 1 << 20, List.of(node.bindService()));
+        try (RpcServer server = RpcServer.start(
+                        address, Optional.empty(), LocalCallers.EVERYONE, 1 << 20, List.of(node.bindService()));
                 RpcChannels channels = new RpcChannels(Optional.empty())) {
             PeerClient client = new PeerClient(() -> "a cluster", channels);
             Member peer = new Member("n2", "127.0.0.1", 1, server.port());

@@ -4,6 +4,7 @@ import dev.quorumgate.FreePorts;
 import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
+import dev.quorumgate.common.grpc.LocalCallers;
 import dev.quorumgate.storage.directory.NodeId;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,6 +76,7 @@ public final class TestSettings {
                 self.host(),
                 self.raftPort(),
                 Optional.empty(),
+                LocalCallers.EVERYONE,
                 storage,
                 commandBytesMax,
                 REQUEST_TIMEOUT,

@@ -58,6 +58,7 @@ class RpcTlsTest {
         server = RpcServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Optional.of(new RpcTls(loadTls(memberCa, "n1"), loadTls(operatorCa, "n1"))),
+                LocalCallers.EVERYONE,
                 1 << 20,
                 List.of(new StubPeerService().bindService(), new StubAdminService().bindService()));
     }
@@ -149,6 +150,7 @@ class RpcTlsTest {
             server = RpcServer.start(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                     Optional.of(new RpcTls(loadTls(memberCa, "n1"), tls.mutualTls())),
+                    LocalCallers.EVERYONE,
                     1 << 20,
                     List.of(new StubAdminService().bindService()));
             assertThat(callAdminService(channels.channelTo(address()))).isEqualTo("here");
@@ -179,6 +181,7 @@ class RpcTlsTest {
         server = RpcServer.start(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 Optional.of(new RpcTls(loadTls(memberCa, "elsewhere"), loadTls(memberCa, "elsewhere"))),
+                LocalCallers.EVERYONE,
                 1 << 20,
                 List.of(new StubAdminService().bindService()));
 

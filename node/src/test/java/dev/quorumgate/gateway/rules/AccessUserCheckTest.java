@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AccessUserCheckTest {
-    private static final AuthenticationConfig NO_AUTH = new AuthenticationConfig(List.of(), false, false);
+    private static final AuthenticationConfig NO_AUTH = new AuthenticationConfig(List.of(), false, false, false);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -74,7 +74,7 @@ class AccessUserCheckTest {
 
     private static AuthenticationConfig authConfig(@Nullable String basicAuthUsers, String certificates) {
         return new AuthenticationConfig(
-                splitWords(basicAuthUsers), !certificates.equals("none"), certificates.equals("verified"));
+                splitWords(basicAuthUsers), !certificates.equals("none"), certificates.equals("verified"), false);
     }
 
     private static List<String> splitWords(@Nullable String text) {

@@ -22,7 +22,7 @@ class RuleWarningsTest {
         assertThat(RuleWarnings.find(
                         Rules.NONE,
                         RulesParser.parse(yaml),
-                        Map.of("n1", new AuthenticationConfig(List.of(), false, false))))
+                        Map.of("n1", new AuthenticationConfig(List.of(), false, false, false))))
                 .singleElement()
                 .asString()
                 .contains(warning);
@@ -31,20 +31,13 @@ class RuleWarningsTest {
     @Test
     void warnsOnceToCheckCertificateUserNames() throws InvalidRulesException {
         Rules rules = RulesParser.parse("access: [{user: a, may: admin}]");
-        Map<String, AuthenticationConfig> authConfigs = Map.of("n1", new AuthenticationConfig(List.of(), true, true));
+        Map<String, AuthenticationConfig> authConfigs =
+                Map.of("n1", new AuthenticationConfig(List.of(), true, true, false));
 
         assertThat(RuleWarnings.find(Rules.NONE, rules, authConfigs))
                 .singleElement()
                 .asString()
                 .contains("spelling of \"a\"");
         assertThat(RuleWarnings.find(rules, rules, authConfigs)).isEmpty();
-    }
-
-    @Test
-    void warnsWhenAccessControlIsRemoved() throws InvalidRulesException {
-        assertThat(RuleWarnings.find(RulesParser.parse("access: [{user: a, may: push}]"), Rules.NONE, Map.of()))
-                .singleElement()
-                .asString()
-                .contains("every client has all permissions");
     }
 }

@@ -29,6 +29,7 @@ public final class MembershipCalls {
 
     private final JoiningNodeFinder nodeFinder;
     private final MembershipChangeRunner changeRunner;
+    private final OpennessCheck opennessCheck;
     private final ReplaceCall replaceCall;
 
     /**
@@ -36,12 +37,18 @@ public final class MembershipCalls {
      *
      * @param flags the local node's flags that a joining node also needs
      */
-    public MembershipCalls(ClusterAdmin admin, Membership membership, List<String> flags, LongSupplier trashBytes) {
+    public MembershipCalls(
+            ClusterAdmin admin,
+            Membership membership,
+            List<String> flags,
+            LongSupplier trashBytes,
+            OpennessCheck.AuthenticationSource authentication) {
         this.admin = admin;
         this.nodeFinder = new JoiningNodeFinder(
                 membership, new JoinCommandLine(admin.self(), flags), new HeapWarning(admin, trashBytes)::checkNode);
         this.changeRunner = new MembershipChangeRunner(membership);
-        this.replaceCall = new ReplaceCall(admin, membership, nodeFinder);
+        this.opennessCheck = new OpennessCheck(admin, authentication);
+        this.replaceCall = new ReplaceCall(admin, membership, nodeFinder, opennessCheck);
     }
 
     public void add(AddMemberRequest request, CallDeadline deadline, FlowControlledStream<MemberProgress> out)
@@ -72,6 +79,8 @@ public final class MembershipCalls {
                             + joiningNode.previousId().get().name() + " " + joiningNode.node(),
                     false);
         }
+        opennessCheck.requireNoMoreOpen(
+                joiningNode.node(), !request.getForceClusterId().isEmpty(), deadline);
         out.send(nodeFinder.buildWaitingProgress(requested, before.allMembers(), quorum, false));
         ClusterConfiguration from = admin.configuration();
         if (respondIfAlreadyMember(from, requested, deadline, out)) {

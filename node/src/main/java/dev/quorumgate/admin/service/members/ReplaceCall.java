@@ -38,9 +38,11 @@ final class ReplaceCall {
 
     private final ClusterAdmin admin;
     private final JoiningNodeFinder nodeFinder;
+    private final OpennessCheck opennessCheck;
     private final MembershipChangeRunner changeRunner;
 
-    ReplaceCall(ClusterAdmin admin, Membership membership, JoiningNodeFinder nodeFinder) {
+    ReplaceCall(ClusterAdmin admin, Membership membership, JoiningNodeFinder nodeFinder, OpennessCheck opennessCheck) {
+        this.opennessCheck = opennessCheck;
         this.admin = admin;
         this.nodeFinder = nodeFinder;
         this.changeRunner = new MembershipChangeRunner(membership);
@@ -95,6 +97,10 @@ final class ReplaceCall {
         MemberReplacement resolvedPlan = new MemberReplacement(oldMember, newMember, plan.replacesVoter());
         if (resolvedPlan.mustRemoveOldMemberFirst()) {
             requireConnection(newMember, deadline);
+        }
+        if (alreadyAdded.isEmpty()) {
+            opennessCheck.requireNoMoreOpen(
+                    newMember, !request.getForceClusterId().isEmpty(), deadline);
         }
         // The remaining steps continue if the client disconnects. A new leader runs them when the RPC is retried.
         long index = Context.current()

@@ -3,6 +3,7 @@ package dev.quorumgate.cluster.raft.base;
 import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.common.grpc.LocalCallers;
 import dev.quorumgate.common.tls.MutualTls;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param listenHost the address to bind for Raft
  * @param listenPort the port to bind for Raft
  * @param tls mutual TLS between members, or empty for plaintext
+ * @param localCallers who may call a plaintext Raft port on a loopback address
  * @param storage the data directory
  * @param commandBytesMax the maximum command size, from which all Ratis entry size limits are derived
  * @param pushTimeout how long a command is queued and retried
@@ -37,6 +39,7 @@ public record RaftSettings(
         String listenHost,
         int listenPort,
         Optional<MutualTls> tls,
+        LocalCallers localCallers,
         Path storage,
         int commandBytesMax,
         Duration pushTimeout,

@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.raft.workaround;
 
 import dev.quorumgate.cluster.raft.ratis.RatisTls;
+import dev.quorumgate.common.grpc.LocalCallers;
 import dev.quorumgate.common.grpc.TcpSegmentLimit;
 import dev.quorumgate.storage.directory.NodeId;
 import java.net.InetSocketAddress;
@@ -53,10 +54,14 @@ public final class RaftPortFilter {
     /**
      * Builds the Ratis server parameters that install TLS, the {@link TcpSegmentLimit} and all interceptors.
      *
+     * @param localCallers who may call a plaintext port on a loopback address
      * @param isFenced true while this node is fenced, and may only receive log entries and snapshots
      */
     public Parameters buildServerParameters(
-            InetSocketAddress listener, BooleanSupplier isFenced, VotingPeriod votingPeriod) {
+            InetSocketAddress listener,
+            LocalCallers localCallers,
+            BooleanSupplier isFenced,
+            VotingPeriod votingPeriod) {
         SelfFencing fencing = SelfFencing.install(self, isFenced);
         Parameters parameters = new Parameters();
         tls.ifPresent(each -> each.configureClient(parameters));
@@ -68,12 +73,17 @@ public final class RaftPortFilter {
                                 TcpSegmentLimit.NAME, TcpSegmentLimit.LEVEL, TcpSegmentLimit.OPTION),
                         TcpSegmentLimit.BYTES);
             }
-            return builder.intercept(new AppendReplyInterceptor(log))
+            builder.intercept(new AppendReplyInterceptor(log))
                     .intercept(votingPeriod)
                     .intercept(new DeposedLeaderCheck(currentTerm))
                     .intercept(new RecipientCheck(self))
                     .intercept(fencing)
                     .intercept(new ReplicationOnlyInterceptor());
+            if (tls.isEmpty() && localCallers.appliesTo(listener)) {
+                LocalCallerFilter filter = new LocalCallerFilter(localCallers);
+                builder.addTransportFilter(filter).intercept(filter); // the last interceptor runs first
+            }
+            return builder;
         });
         return parameters;
     }

@@ -20,7 +20,8 @@ class JoinCommandLineTest {
                         "h4", "--web.config.file=/etc/my web.yml", "--storage.path=/d", "--persistence.file=/d/pg"))
                 .isEqualTo("quorumgate serve --cluster.node-id=n4 --cluster.join=h1:2"
                         + " --cluster.advertise-address=h4:7 --admin.advertise-address=h4:8"
-                        + " '--web.config.file=/etc/my web.yml' --limit.groups=5 --storage.path=EMPTY_FOLDER");
+                        + " '--web.config.file=/etc/my web.yml' --cluster.insecure=true --limit.groups=5"
+                        + " --storage.path=EMPTY_FOLDER");
     }
 
     @ParameterizedTest
@@ -42,7 +43,8 @@ class JoinCommandLineTest {
     private static String buildJoinCommand(String host, String... flags) throws InvalidConfigException {
         List<String> identity = List.of("--cluster.node-id=n1", "--cluster.initial-members=n1=h1:1:2,n2=h2:1:2");
         NodeConfig leader = NodeConfigReader.read(
-                Stream.concat(identity.stream(), Stream.of(flags)).toList(), Map.of("QUORUMGATE_LIMIT_GROUPS", "5"));
+                Stream.concat(identity.stream(), Stream.of(flags)).toList(),
+                Map.of("QUORUMGATE_LIMIT_GROUPS", "5", "QUORUMGATE_CLUSTER_INSECURE", "true"));
         return new JoinCommandLine(
                         leader.cluster().self(), leader.displayFlags().flagsForNewMember())
                 .build(new Member("n4", host, 7, 8), "--cluster.join=h1:2");

@@ -11,6 +11,7 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.common.grpc.FlowControlledStream;
+import dev.quorumgate.gateway.rules.AuthenticationConfig;
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.MemberProgress;
 import dev.quorumgate.proto.admin.ReplaceMemberRequest;
@@ -106,8 +107,12 @@ class ReplaceCallTest {
                 .setComing(joining)
                 .build();
         JoinCommandLine joinCommand = new JoinCommandLine(new Member("n1", "host1", 9191, 9192), List.of());
-        ReplaceCall call =
-                new ReplaceCall(cluster, membership, new JoiningNodeFinder(membership, joinCommand, node -> ""));
+        ReplaceCall call = new ReplaceCall(
+                cluster,
+                membership,
+                new JoiningNodeFinder(membership, joinCommand, node -> ""),
+                new OpennessCheck(
+                        cluster, (node, deadline) -> new AuthenticationConfig(List.of(), false, false, false)));
         Context.current().withDeadlineAfter(1, TimeUnit.HOURS, scheduler).call(() -> {
             call.replace(request, CallDeadline.ofCurrentCall(), new FlowControlledStream<>(responses));
             return null;

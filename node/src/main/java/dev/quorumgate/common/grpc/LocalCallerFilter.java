@@ -1,0 +1,42 @@
+package dev.quorumgate.common.grpc;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerTransportFilter;
+import io.grpc.Status;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Applies {@link LocalCallers} to the admin port. */
+final class LocalCallerFilter extends ServerTransportFilter implements ServerInterceptor {
+    private static final Attributes.Key<LocalCallers.Connection> CONNECTION = Attributes.Key.create("local-caller");
+
+    private final LocalCallers callers;
+
+    LocalCallerFilter(LocalCallers callers) {
+        this.callers = callers;
+    }
+
+    @Override
+    public Attributes transportReady(Attributes transport) {
+        LocalCallers.Connection connection = callers.forConnection(
+                transport.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR), transport.get(Grpc.TRANSPORT_ATTR_LOCAL_ADDR));
+        return transport.toBuilder().set(CONNECTION, connection).build();
+    }
+
+    @Override
+    public <Q, A> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        Optional<String> rejection =
+                Objects.requireNonNull(call.getAttributes().get(CONNECTION)).findRejection();
+        if (rejection.isEmpty()) {
+            return next.startCall(call, headers);
+        }
+        call.close(Status.UNAUTHENTICATED.withDescription(rejection.get()), new Metadata());
+        return new ServerCall.Listener<>() {};
+    }
+}
