@@ -150,7 +150,10 @@ class RulesEditingTest {
         Cli.Result result = applyInTerminal("rules: []\n", "cat $FILE | quorumgate rules apply -", "\n");
 
         assertThat(result.exitCode()).as("%s", result).isEqualTo(6);
-        assertThat(result.out()).contains("remove the access section and stop aggregating the totals of 1 group.");
+        assertThat(result.out())
+                .contains(
+                        "omit the access section, the aggregation rule for",
+                        "and stop aggregating the totals of 1 group.");
         assertThat(fetchRules()).isEqualTo(ORIGINAL);
     }
 
@@ -175,10 +178,11 @@ class RulesEditingTest {
     @ValueSource(
             strings = {"%s --yes", "CI=true %s", "%s </dev/null", "%s | cat", "%s 2>/dev/null", "set -m; %s & wait $!"})
     void applyDoesNotPromptWhenNonInteractive(String line) throws Exception {
-        Cli.Result result = applyInTerminal("rules: []\n", line.formatted("quorumgate rules apply $FILE"), "");
+        String explicit = ACCESS + "rules: [{match: '{}', aggregate: false}]\n";
+        Cli.Result result = applyInTerminal(explicit, line.formatted("quorumgate rules apply $FILE"), "");
 
         assertThat(result.exitCode()).as("%s", result).isZero();
-        assertThat(fetchRules()).isEqualTo("rules: []\n");
+        assertThat(fetchRules()).isEqualTo(explicit);
     }
 
     private static Cli.Result editInTerminal(String editor, String input) throws Exception {

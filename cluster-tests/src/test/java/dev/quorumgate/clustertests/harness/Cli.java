@@ -115,9 +115,9 @@ public final class Cli {
         return result;
     }
 
-    /** Applies a rules document, and throws if the command fails. */
+    /** Applies a rules document with {@code --yes}, and throws if the command fails. */
     public Result applyRules(String yaml) throws IOException, InterruptedException {
-        Result result = runWithInput(yaml, "rules", "apply", "-");
+        Result result = runWithInput(yaml, "rules", "apply", "--yes", "-");
         if (result.exitCode() != 0) {
             throw new IOException("quorumgate rules apply ended with " + result);
         }

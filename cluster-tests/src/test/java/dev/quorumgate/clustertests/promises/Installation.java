@@ -96,7 +96,7 @@ final class Installation {
 
     void clearGroupsAndRules() throws IOException, ReflectiveOperationException {
         if (mayHaveRules) {
-            Cli.Result result = runCli("rules apply FILE", "rules: []");
+            Cli.Result result = runCli("rules apply --yes FILE", "rules: []");
             assertThat(result.exitCode()).as("%s", result).isZero();
             mayHaveRules = false;
         }

@@ -13,6 +13,7 @@ import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.rules.AccessUserCheck;
 import dev.quorumgate.gateway.rules.IneffectiveSettings;
 import dev.quorumgate.gateway.rules.InvalidRulesException;
+import dev.quorumgate.gateway.rules.Omission;
 import dev.quorumgate.gateway.rules.RuleWarnings;
 import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.gateway.rules.RulesPreview;
@@ -33,6 +34,7 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -42,7 +44,7 @@ import java.util.stream.Stream;
  * Handles the RPCs that read and replace the cluster's rules.
  *
  * <p>{@code ApplyRules} rejects a lockout only if the request sets {@code refuse_lockout}, which a client omits once the
- * operator has confirmed.
+ * operator has confirmed. It rejects an {@link Omission} unless the request confirms it, which a rules file cannot.
  */
 final class RulesCalls {
     /** Short, so that a dead member does not delay reading the rules. A change polls again. */
@@ -86,7 +88,15 @@ final class RulesCalls {
                     "edit " + file.get() + " on every member; 'rules diff' previews a change",
                     false);
         }
-        return apply(request, expectedVersion, OperatorIdentity.currentClient(), deadline);
+        try {
+            return apply(request, expectedVersion, OperatorIdentity.currentClient(), deadline);
+        } catch (OmissionException e) {
+            throw new UnsafeOperationException(
+                    "nothing was changed, because " + e.getMessage(),
+                    Optional.empty(),
+                    "start from the output of 'rules get', or confirm the change with --yes",
+                    false);
+        }
     }
 
     private Optional<String> findGoverningFile(CallDeadline deadline, Duration timeout) {
@@ -108,11 +118,16 @@ final class RulesCalls {
                     .build();
         }
         StateView view = deadline.await(reader.readLinearizable());
-        Command.SetRules change = new Command.SetRules(rules, expectedVersion);
-        if (change.isOutdatedBy(view.rules().document(), view.rules().version())) {
-            throw versionConflictError(change);
+        if (new Command.SetRules(rules, expectedVersion)
+                .isOutdatedBy(view.rules().document(), view.rules().version())) {
+            throw versionConflictError(expectedVersion.orElseThrow());
         }
         addPreview(RulesPreview.of(view, rules, Instant.now()), reply);
+        List<Omission> omissions = Omission.findAll(view, rules);
+        if (!omissions.isEmpty() && !request.getDryRun() && !request.getConfirmOmissions()) {
+            throw new OmissionException(omissions);
+        }
+        omissions.forEach(omission -> reply.addOmissions(omission.subject()).addWarnings(omission.describe()));
         addWarningsAndLockout(view.rules().document(), rules, deadline, reply);
         reply.addAllWarnings(IneffectiveSettings.findWarnings(rules, view))
                 .addAllWarnings(UnmonitoredJobs.findWarnings(rules, view))
@@ -127,17 +142,22 @@ final class RulesCalls {
                         .withDescription("checking the rules took too long, and nothing was changed; raise --timeout")
                         .asRuntimeException();
             }
+            // The checks hold only for the rules that they have seen.
+            long version = expectedVersion.orElse(view.rules().version());
+            Command.SetRules change = new Command.SetRules(rules, OptionalLong.of(version));
             if (deadline.await(appender.append(client, change)) instanceof Outcome.RulesOutdated) {
-                throw versionConflictError(change);
+                if (expectedVersion.isPresent()) {
+                    throw versionConflictError(version);
+                }
+                return apply(request, expectedVersion, client, deadline);
             }
         }
         return reply.setPreviousText(view.rules().document().text()).build();
     }
 
-    private static UnsafeOperationException versionConflictError(Command.SetRules change) {
+    private static UnsafeOperationException versionConflictError(long version) {
         return new UnsafeOperationException(
-                "nothing was changed, because the rules of the cluster are not at version "
-                        + change.ifVersion().orElseThrow(),
+                "nothing was changed, because the rules of the cluster are not at version " + version,
                 Optional.empty(),
                 "get the rules and their version again with 'rules get -o json', and repeat your edit",
                 false);

@@ -2,6 +2,7 @@ package dev.quorumgate.app.wiring;
 
 import com.google.common.base.Throwables;
 import dev.quorumgate.admin.service.AdminEndpoint;
+import dev.quorumgate.admin.service.OmissionException;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
@@ -40,6 +41,9 @@ public final class RulesFileSync {
     /** How long a follower leaves a change to the leader, so that the audit log has it only once. */
     static final Duration FOLLOWER_DELAY = Duration.ofSeconds(3);
 
+    /** How often rejected rules are tried again, because their totals may be gone by then. A try reads all groups. */
+    static final Duration REJECTION_RETRY_DELAY = Duration.ofSeconds(30);
+
     private static final Logger logger = LoggerFactory.getLogger(RulesFileSync.class);
 
     private final RulesFile file;
@@ -54,7 +58,12 @@ public final class RulesFileSync {
 
     private OptionalLong agreedAtNanos = OptionalLong.empty();
 
+    /** The cluster's last rejection of the file, or null if the file or the stored rules have changed since. */
+    private volatile @Nullable Rejection rejection;
+
     private record Difference(long sinceNanos, String reason, boolean doFilesGovern) {}
+
+    private record Rejection(String hash, long version, long atNanos) {}
 
     /**
      * Access to the cluster.
@@ -75,7 +84,11 @@ public final class RulesFileSync {
         RulesFile.Content content = file.content().orElse(null);
         if (content == null || (!isWaiting && isStored(content, cluster.reader.latestView()))) {
             difference = null;
+            rejection = null;
             agreedAtNanos = OptionalLong.empty();
+            return;
+        }
+        if (isStillRejected(content, cluster.reader.latestView())) {
             return;
         }
         try {
@@ -87,15 +100,12 @@ public final class RulesFileSync {
             }
             if (!members.agreesOnRulesFile(content.hash())) {
                 agreedAtNanos = OptionalLong.empty();
+                rejection = null;
                 recordDifference(
                         "no majority of the voters has it: " + describeFiles(members, content),
                         isWaiting || members.governingRulesFile().isPresent());
             } else if (!isStored(content, view) && view.backlog().rules().isEmpty() && isMyTurn(members)) {
-                Actor actor = new Actor("(rules file)", file.path().toString());
-                cluster.applier
-                        .apply(content.text(), view.rules().version(), actor)
-                        .forEach(warning ->
-                                AuditLog.write(actor, new AuditLog.Action("rules", warning), AuditLog.WARNING, 0));
+                apply(cluster, content, view.rules().version());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -103,6 +113,33 @@ public final class RulesFileSync {
             recordDifference(
                     "applying it has failed: " + Throwables.getRootCause(e).getMessage(), true);
         }
+    }
+
+    private void apply(Cluster cluster, RulesFile.Content content, long version) throws Exception {
+        Actor actor = new Actor("(rules file)", file.path().toString());
+        try {
+            cluster.applier
+                    .apply(content.text(), version, actor)
+                    .forEach(warning ->
+                            AuditLog.write(actor, new AuditLog.Action("rules", warning), AuditLog.WARNING, 0));
+        } catch (OmissionException e) {
+            if (rejection == null) {
+                difference = null; // so that the reason is logged
+            }
+            recordDifference("applying it has failed: " + e.getMessage(), true);
+            rejection = new Rejection(content.hash(), version, nanoTime.getAsLong());
+        }
+    }
+
+    private boolean isStillRejected(RulesFile.Content content, StateView view) {
+        Rejection last = rejection;
+        if (last == null
+                || !last.hash.equals(content.hash())
+                || last.version != view.rules().version()) {
+            rejection = null;
+            return false;
+        }
+        return nanoTime.getAsLong() - last.atNanos < REJECTION_RETRY_DELAY.toNanos();
     }
 
     public void startWaiting() {
@@ -132,8 +169,8 @@ public final class RulesFileSync {
                 .map(problem -> "the cluster keeps its rules: "
                         + problem.lines().findFirst().orElse(""))
                 .or(() -> Optional.ofNullable(difference)
-                        .filter(each ->
-                                each.doFilesGovern && nanoTime.getAsLong() - each.sinceNanos > allowed.toNanos())
+                        .filter(each -> rejection != null
+                                || (each.doFilesGovern && nanoTime.getAsLong() - each.sinceNanos > allowed.toNanos()))
                         .map(this::describe));
     }
 
@@ -167,7 +204,7 @@ public final class RulesFileSync {
     }
 
     private String describe(Difference current) {
-        return "--rules.file: '" + file.path() + "' is not in effect, because " + current.reason;
+        return "--rules.file: '" + file.path() + "' is not in effect, because " + current.reason.replace("\n  ", ": ");
     }
 
     private static String describeFiles(ClusterView members, RulesFile.Content own) {

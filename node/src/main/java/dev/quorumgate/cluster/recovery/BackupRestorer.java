@@ -36,7 +36,10 @@ public final class BackupRestorer {
     private static final Set<String> MEMBERSHIP_FLAGS = Set.of("cluster.join", "cluster.initial-members");
 
     private final BackupFile.VerifiedBackup backup;
-    private final boolean keepsRules;
+
+    /** The rules that replace those of the backup, if any. */
+    private final Optional<Rules> otherRules;
+
     private final Path storagePath;
     private final String nodeName;
     private final InitialMembers members;
@@ -46,7 +49,7 @@ public final class BackupRestorer {
 
     private BackupRestorer(
             BackupFile.VerifiedBackup backup,
-            boolean keepsRules,
+            Optional<Rules> otherRules,
             Path storagePath,
             String nodeName,
             InitialMembers members,
@@ -54,7 +57,7 @@ public final class BackupRestorer {
             boolean startsImmediately,
             UUID clusterId) {
         this.backup = backup;
-        this.keepsRules = keepsRules;
+        this.otherRules = otherRules;
         this.storagePath = storagePath;
         this.nodeName = nodeName;
         this.members = members;
@@ -72,7 +75,7 @@ public final class BackupRestorer {
         BackupFile.VerifiedBackup backup = BackupFile.loadAndVerify(file);
         return new BackupRestorer(
                 backup,
-                true,
+                Optional.empty(),
                 storagePath,
                 self.name(),
                 new InitialMembers(List.of(self)),
@@ -95,7 +98,7 @@ public final class BackupRestorer {
         UUID clusterId = members.members().size() == 1
                 ? UUID.randomUUID()
                 : UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
-        return new BackupRestorer(backup, true, storagePath, nodeName, members, false, false, clusterId);
+        return new BackupRestorer(backup, Optional.empty(), storagePath, nodeName, members, false, false, clusterId);
     }
 
     /**
@@ -106,7 +109,7 @@ public final class BackupRestorer {
     public BackupRestorer asSoleSurvivor() {
         return new BackupRestorer(
                 backup,
-                keepsRules,
+                otherRules,
                 storagePath,
                 nodeName,
                 members,
@@ -116,18 +119,18 @@ public final class BackupRestorer {
     }
 
     /**
-     * Returns a copy that omits the backup's rules. The cluster ID changes, because a member that restored the rules
-     * would have a different state at the same log index.
+     * Returns a copy that replaces the backup's rules. The cluster ID changes, because a member that restored other
+     * rules would have a different state at the same log index.
      */
-    public BackupRestorer withoutRules() {
-        UUID otherId = UUID.nameUUIDFromBytes((clusterId + " without rules").getBytes(StandardCharsets.UTF_8));
+    public BackupRestorer withRules(Rules rules) {
+        UUID otherId = UUID.nameUUIDFromBytes((clusterId + " with " + rules.text()).getBytes(StandardCharsets.UTF_8));
         return new BackupRestorer(
-                backup, false, storagePath, nodeName, members, isStandalone, startsImmediately, otherId);
+                backup, Optional.of(rules), storagePath, nodeName, members, isStandalone, startsImmediately, otherId);
     }
 
     /** Returns the rules that the new cluster will start with. */
     public Rules rules() {
-        return keepsRules ? backup.rules() : Rules.NONE;
+        return otherRules.orElse(backup.rules());
     }
 
     /** Returns the name of the node that will own the restored data directory. */
@@ -272,10 +275,10 @@ public final class BackupRestorer {
                 }
                 store.finish(target);
             }
-            if (keepsRules) {
+            if (otherRules.isEmpty()) {
                 requireReadable(target, scratch);
             } else {
-                removeRules(target, scratch);
+                replaceRules(target, scratch);
             }
         } finally {
             WorkingCopy.deleteRecursively(scratch);
@@ -290,30 +293,29 @@ public final class BackupRestorer {
         }
     }
 
-    /** Verifies the written snapshot like {@link #requireReadable}, and rewrites it without the rules. */
-    private void removeRules(Path snapshot, Path scratch) throws IOException {
+    /** Verifies the written snapshot like {@link #requireReadable}, and rewrites it with the other rules. */
+    private void replaceRules(Path snapshot, Path scratch) throws IOException {
         WorkingCopy.create(Optional.of(snapshot), scratch);
         try (GroupStore store = GroupStore.open(scratch, clusterId.toString())) {
             GroupStore.LoadedState content = store.load();
             BackupFile.requireMatchesManifest(backupMetadata().manifest(), content);
             WorkingCopy.deleteRecursively(snapshot);
-            store.checkpoint(removeRules(content.view()), content.appliedTerm(), snapshot);
+            store.checkpoint(replaceRules(content.view()), content.appliedTerm(), snapshot);
         }
     }
 
     /**
-     * Returns the state without rules. The change goes through the state machine, so that the state hash stays correct.
+     * Returns the state with the other rules. The change goes through the state machine, so that the state hash stays correct.
      * A rule change in progress is completed first, because new rules are not accepted until then.
      */
-    private static StateView removeRules(StateView stored) {
+    private StateView replaceRules(StateView stored) {
         StateView view = stored;
         while (view.backlog().rules().isPresent()) {
             Command step = new Command.Resume(view.backlog().rules().get().id());
             view = CommandExecutor.dryRun(view, step).next();
         }
-        if (!view.rules().document().equals(Rules.NONE)) {
-            view = CommandExecutor.dryRun(view, new Command.SetRules(Rules.NONE))
-                    .next();
+        if (!view.rules().document().equals(rules())) {
+            view = CommandExecutor.dryRun(view, new Command.SetRules(rules())).next();
         }
         return view.withAppliedIndex(stored.position().appliedIndex());
     }

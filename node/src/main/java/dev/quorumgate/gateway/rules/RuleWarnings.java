@@ -26,9 +26,6 @@ public final class RuleWarnings {
      */
     public static List<String> find(Rules oldRules, Rules newRules, Map<String, AuthenticationConfig> authByMember) {
         List<String> warnings = new ArrayList<>();
-        if (newRules.access().isEmpty() && !oldRules.access().isEmpty()) {
-            warnings.add("the file has no access section any more, so every client has all permissions");
-        }
         if (!newRules.access().isEmpty()
                 && newRules.access().stream().noneMatch(grant -> grant.allows(Permission.SCRAPE))) {
             warnings.add("no user may scrape, so Prometheus gets 403");

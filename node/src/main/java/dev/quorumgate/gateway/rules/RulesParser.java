@@ -116,16 +116,6 @@ public final class RulesParser {
                 () -> new InvalidRulesException("1:1: the file is empty; to remove all rules, write 'rules: []'"));
     }
 
-    /**
-     * Returns whether a rules document has an access section. Ignores all other keys, so it also works for a document
-     * that a newer version has accepted.
-     */
-    public static boolean hasAccessSection(String text) {
-        return YamlFile.parseRoot(text, SourcePosition.UNNAMED, RULES, new ValidationErrors<>())
-                .filter(root -> root.hasList(ACCESS))
-                .isPresent();
-    }
-
     private static Rules parseDocument(String text, YamlMapping root) {
         root.validateKeys(List.of(RULES, ACCESS));
         Rules rules = new Rules(
@@ -133,7 +123,7 @@ public final class RulesParser {
                 parseEntries(root, RULES, RulesParser::parseRule),
                 parseEntries(root, ACCESS, RulesParser::parseGrant));
         if (root.hasList(ACCESS) && root.readMappings(ACCESS).isEmpty()) {
-            root.reject(ACCESS, "expected at least one user; remove the section to allow everything");
+            root.reject(ACCESS, "expected at least one user; to allow everything, write [{user: '*', may: admin}]");
         }
         if (rules.programSize() > REGEX_PROGRAM_SIZE_MAX) {
             root.reject(RULES, "the regular expressions are too large in total; use fewer or simpler ones");

@@ -2,11 +2,13 @@ package dev.quorumgate.app.wiring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.admin.service.OmissionException;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.gateway.push.ExportReplica;
+import dev.quorumgate.gateway.rules.Omission;
 import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.state.apply.TestRules;
@@ -34,6 +36,8 @@ class RulesFileSyncTest {
     private final List<Member> voters = SampleReport.MEMBERS.voters();
     private final RulesFileSync sync;
     private long nowNanos;
+    private List<Omission> omissions = List.of();
+    private int attempts;
 
     RulesFileSyncTest(@TempDir Path directory) throws IOException {
         RulesFile file = new RulesFile(Files.writeString(directory.resolve("rules.yml"), TEXT));
@@ -89,6 +93,20 @@ class RulesFileSyncTest {
         assertThat(cluster.latestView().rules().document().text()).endsWith("newer");
     }
 
+    @Test
+    void rejectedFileRaisesAlarmAtOnceAndIsRetriedSlowly() {
+        omissions = List.of(new Omission("the access section", "all is open", "access: [...]"));
+
+        runFor(Duration.ofSeconds(10), "same same same");
+        assertThat(sync.findProblem()).get().asString().contains("without the access section", "access: [...]");
+        assertThat(attempts).isEqualTo(1);
+
+        omissions = List.of();
+        runFor(RulesFileSync.REJECTION_RETRY_DELAY, "same same same");
+        assertThat(cluster.latestView().rules().version()).isEqualTo(1);
+        assertThat(sync.findProblem()).isEmpty();
+    }
+
     private void runFor(Duration time, String files) {
         for (long end = nowNanos + time.toNanos();
                 nowNanos < end;
@@ -99,6 +117,10 @@ class RulesFileSyncTest {
 
     private void run(Supplier<CompletableFuture<ClusterView>> reports) {
         sync.run(new RulesFileSync.Cluster(cluster, reports, (text, version, actor) -> {
+            attempts++;
+            if (!omissions.isEmpty()) {
+                throw new OmissionException(omissions);
+            }
             cluster.replica.run(new Command.SetRules(RulesParser.parse(text), OptionalLong.of(version)));
             return List.of();
         }));

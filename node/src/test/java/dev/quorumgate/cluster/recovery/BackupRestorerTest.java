@@ -83,7 +83,7 @@ class BackupRestorerTest {
     }
 
     @Test
-    void withoutRulesOmitsCurrentAndPendingRules() throws IOException {
+    void otherRulesReplaceCurrentAndPendingRules() throws IOException {
         TestReplica replica = new TestReplica();
         replica.applyAll(LargePushes.groupPushes(4000, i -> TestPushes.key("ci", "run", "r" + i)));
         replica.run(TestRules.set("access: [{user: ann, may: admin}]"));
@@ -95,18 +95,19 @@ class BackupRestorerTest {
         Backups.write(stored, file);
         BackupRestorer complete = BackupRestorer.forClusterMember(file, storage, "n1", TWO_MEMBERS);
 
-        BackupRestorer restorer = complete.withoutRules();
+        Rules other = TestRules.set("access: [{user: bob, may: admin}]").rules();
+        BackupRestorer restorer = complete.withRules(other);
         restorer.run();
 
         StateView restored = loadRestoredState(restorer, stored);
-        assertThat(restored.rules().document()).isEqualTo(Rules.NONE);
+        assertThat(restored.rules().document()).isEqualTo(other);
         assertThat(restored.backlog().rules()).isEmpty();
         assertThat(TestStateViews.exposedSeries(restored)).isEqualTo(TestStateViews.exposedSeries(stored));
         assertThat(complete.rules()).isEqualTo(stored.rules().document());
         assertThat(restorer.clusterId())
                 .isNotEqualTo(complete.clusterId())
                 .isEqualTo(BackupRestorer.forClusterMember(file, storage, "n2", TWO_MEMBERS)
-                        .withoutRules()
+                        .withRules(other)
                         .clusterId());
     }
 

@@ -8,6 +8,7 @@ import dev.quorumgate.cluster.recovery.BackupRestorer;
 import dev.quorumgate.cluster.recovery.RefusedForSafetyException;
 import dev.quorumgate.config.LocalService;
 import dev.quorumgate.config.Machine;
+import dev.quorumgate.gateway.rules.RulesWriter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -45,8 +46,8 @@ public final class BackupRestoreCommand extends CliCommand {
 
     @Option(
             names = "--without-rules",
-            description = "Omit the rules of the backup, so that the node needs no users and no group expires."
-                    + " For a rehearsal.")
+            description = "Omit the rules of the backup, so that no group expires. The access section and the settings"
+                    + " for aggregation stay.")
     private boolean isWithoutRules;
 
     @Option(names = "--dry-run", description = "Check the backup and the directory, but restore nothing.")
@@ -70,7 +71,9 @@ public final class BackupRestoreCommand extends CliCommand {
                             target.members().get())
                     : BackupRestorer.forStandaloneNode(
                             file, target.storage(), MembersOption.loopbackMember(target.node(), this::usageError));
-            BackupRestorer restorer = isWithoutRules ? fullRestorer.withoutRules() : fullRestorer;
+            BackupRestorer restorer = isWithoutRules
+                    ? fullRestorer.withRules(RulesWriter.keepOnlyProtections(fullRestorer.rules()))
+                    : fullRestorer;
             restorer.requireEmptyTarget();
             if (!isDryRun) {
                 target.createServiceDirectory();
@@ -83,8 +86,7 @@ public final class BackupRestoreCommand extends CliCommand {
                     .addField("new_cluster_id", Cell.of(restorer.clusterId().toString()))
                     .addField("start_command", Cell.of(target.startCommand(restorer::buildServeCommand))));
             BackupReport.futureTimeWarning(restorer.backupMetadata()).ifPresent(this::printMessage);
-            BackupReport.missingUsersWarning(restorer, target.securityFlags())
-                    .ifPresent(warning -> printMessage(warning + ". For a rehearsal, restore with --without-rules"));
+            BackupReport.missingUsersWarning(restorer, target.securityFlags()).ifPresent(this::printMessage);
         } catch (RefusedForSafetyException e) {
             throw new CliException(ExitCode.REFUSED, String.valueOf(e.getMessage()));
         }

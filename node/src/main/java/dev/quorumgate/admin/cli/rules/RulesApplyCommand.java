@@ -16,16 +16,18 @@ import picocli.CommandLine.Option;
         description = {
             "Replace all rules of the cluster, and show which groups are affected.",
             "To add or change a single rule, use 'rules edit'.",
-            "In an interactive terminal, the command asks before it removes the access section, stops aggregating"
-                    + " stored totals or expires stored metrics.",
-            "If the access section locks clients out, --yes is required; without it, nothing changes,"
-                    + " and the exit code is 6."
+            "Rules that omit the access section or the aggregation of stored totals, or that lock clients out, need"
+                    + " --yes; without it, nothing changes, and the exit code is 6.",
+            "In an interactive terminal, the command asks about omissions instead, and before it stops aggregating"
+                    + " stored totals or expires stored metrics."
         })
 public final class RulesApplyCommand extends RulesFileCommand {
     @Option(names = "--dry-run", description = "Check the file and show its effects, but change nothing.")
     private boolean isDryRun;
 
-    @Option(names = "--yes", description = "Apply the rules without asking, even if they lock clients out.")
+    @Option(
+            names = "--yes",
+            description = "Apply the rules without asking, even if they omit a protection or lock clients out.")
     private boolean assumeYes;
 
     @Override
@@ -37,13 +39,15 @@ public final class RulesApplyCommand extends RulesFileCommand {
     }
 
     private ExitCode apply(String text) throws Exception {
-        ApplyRulesReply reply = sendAndPrintWarnings(
-                ApplyRulesRequest.newBuilder().setText(text).setDryRun(isDryRun).setRefuseLockout(!assumeYes));
+        ApplyRulesReply reply = sendAndPrintWarnings(ApplyRulesRequest.newBuilder()
+                .setText(text)
+                .setDryRun(isDryRun)
+                .setRefuseLockout(!assumeYes)
+                .setConfirmOmissions(assumeYes));
         boolean isRejected = !isDryRun && !assumeYes && reply.getNeedsConfirmation();
         printReport(buildReport(reply, text, !isDryRun && !isRejected));
         if (isRejected) {
-            printMessage("nothing was changed, because these rules " + String.join(" and ", describeRisks(reply, text))
-                    + "; to confirm, add --yes");
+            printMessage("nothing was changed, because these rules lock clients out; to confirm, add --yes");
             return ExitCode.REFUSED;
         }
         return ExitCode.DONE;
@@ -58,15 +62,15 @@ public final class RulesApplyCommand extends RulesFileCommand {
         OptionalLong version = OptionalLong.of(expectedVersion().orElse(current.getVersion()));
         ApplyRulesRequest.Builder request = ApplyRulesRequest.newBuilder().setText(text);
         ApplyRulesReply preview = sendRules(file(), request.setDryRun(true), expectedVersion());
-        boolean needsYesFlag = preview.getNeedsConfirmation();
-        if (needsYesFlag || describeRisksForPrompt(preview, text).isEmpty()) {
-            return apply(text); // omits the version, which needs log format 8
+        boolean locksOut = preview.getNeedsConfirmation();
+        if (locksOut || describeRisks(preview).isEmpty()) {
+            return apply(text);
         }
         if (!confirmChange(prompt, file(), preview, text)) {
             printMessage("nothing was changed; to add a rule to the existing ones, use 'rules edit'");
             return ExitCode.REFUSED;
         }
-        printConfirmedResult(sendRules(file(), request.setDryRun(false), version), text);
+        printConfirmedResult(sendRules(file(), request.setDryRun(false).setConfirmOmissions(true), version), text);
         return ExitCode.DONE;
     }
 }

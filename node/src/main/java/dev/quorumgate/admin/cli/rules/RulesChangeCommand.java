@@ -10,7 +10,6 @@ import dev.quorumgate.admin.cli.base.Prompt;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
-import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.proto.admin.ApplyRulesIfRequest;
 import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
@@ -71,34 +70,33 @@ abstract class RulesChangeCommand extends ClusterCommand {
         reply.getWarningsList().forEach(warning -> printMessage("warning: " + warning));
     }
 
-    /** Returns the effects that need confirmation, as phrases that complete the sentence "These rules …". */
-    static List<String> describeRisks(ApplyRulesReply preview, String text) {
+    /**
+     * Returns the effects to ask a user about, as phrases that complete the sentence "These rules …". Scripts need not
+     * confirm the effects that the rules state explicitly.
+     */
+    static List<String> describeRisks(ApplyRulesReply preview) {
         List<String> risks = new ArrayList<>();
         if (preview.getNeedsConfirmation()) {
             risks.add("lock clients out");
         }
-        if (RulesParser.hasAccessSection(preview.getPreviousText()) && !RulesParser.hasAccessSection(text)) {
-            risks.add("remove the access section");
+        if (preview.getOmissionsCount() > 0) {
+            risks.add("omit " + String.join(", ", preview.getOmissionsList()));
         }
         for (ApplyRulesReply.Effect effect : preview.getEffectsList()) {
-            if (effect.getKind().equals("stops_adding") && effect.getGroups() > 0) {
-                risks.add("stop aggregating the totals of " + effect.getGroups()
-                        + (effect.getGroups() == 1 ? " group" : " groups"));
+            String groups = CliMessages.formatGroupCount(effect.getGroups());
+            switch (effect.getGroups() > 0 ? effect.getKind() : "") {
+                case "stops_adding" -> risks.add("stop aggregating the totals of " + groups);
+                case "expires" -> risks.add("expire " + groups + " immediately");
+                case "loses_series" -> risks.add("expire series of " + groups + " immediately");
+                default -> {}
             }
         }
         return risks;
     }
 
-    /** Also returns the expiry of stored metrics. That is the purpose of many rules, so scripts need not confirm it. */
-    static List<String> describeRisksForPrompt(ApplyRulesReply preview, String text) {
-        List<String> risks = describeRisks(preview, text);
-        for (ApplyRulesReply.Effect effect : preview.getEffectsList()) {
-            if (effect.getKind().matches("expires|loses_series") && effect.getGroups() > 0) {
-                risks.add("expire " + (effect.getKind().equals("expires") ? "" : "series of ")
-                        + CliMessages.formatGroupCount(effect.getGroups()) + " immediately");
-            }
-        }
-        return risks;
+    /** Returns whether a script must confirm the change. */
+    static boolean needsYesFlag(ApplyRulesReply preview) {
+        return preview.getNeedsConfirmation() || preview.getOmissionsCount() > 0;
     }
 
     /** Prints the rules diff and its effects to stderr, and asks the user whether to apply the change. */
@@ -107,7 +105,7 @@ abstract class RulesChangeCommand extends ClusterCommand {
         err().print(OutputFormat.TABLE.write(RulesEffects.addTo(new Report(), preview, limit), false));
         err().println();
         printWarnings(preview);
-        List<String> risks = describeRisksForPrompt(preview, text);
+        List<String> risks = describeRisks(preview);
         return prompt.confirm(
                 risks.isEmpty() ? "Apply these rules?" : "These rules " + String.join(" and ", risks) + ". Apply them?",
                 false);
@@ -142,7 +140,7 @@ abstract class RulesChangeCommand extends ClusterCommand {
         Report report = new Report()
                 .addField("differs", Cell.ofYesNo(differs))
                 .addField("applied", Cell.ofYesNo(differs && isAccepted))
-                .addField("needs_confirmation", Cell.ofYesNo(reply.getNeedsConfirmation()));
+                .addField("needs_confirmation", Cell.ofYesNo(needsYesFlag(reply)));
         return RulesEffects.addTo(report, reply, limit);
     }
 }

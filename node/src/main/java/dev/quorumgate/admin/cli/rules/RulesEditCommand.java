@@ -8,7 +8,6 @@ import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import dev.quorumgate.proto.admin.GetRulesReply;
 import io.grpc.StatusRuntimeException;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import picocli.CommandLine.Command;
@@ -21,11 +20,12 @@ import picocli.CommandLine.Option;
             "Edit the rules in $VISUAL or $EDITOR, review the effects, and apply them.",
             "If the rules are invalid, or someone else has changed them meanwhile, nothing is applied, and your text"
                     + " is kept in a file.",
-            "Without an interactive terminal, the command does not ask. It then needs --yes to remove the access"
-                    + " section, stop aggregating stored totals or lock clients out."
+            "Without an interactive terminal, the command does not ask. It then needs --yes as 'rules apply' does."
         })
 public final class RulesEditCommand extends RulesChangeCommand {
-    @Option(names = "--yes", description = "Apply the rules without asking, even if they lock clients out.")
+    @Option(
+            names = "--yes",
+            description = "Apply the rules without asking, even if they omit a protection or lock clients out.")
     private boolean assumeYes;
 
     @Override
@@ -82,7 +82,7 @@ public final class RulesEditCommand extends RulesChangeCommand {
             printMessage("nothing was changed");
             return ExitCode.REFUSED;
         }
-        ApplyRulesReply reply = sendRules(draft.path(), request.setDryRun(false), version);
+        ApplyRulesReply reply = sendRules(draft.path(), request.setDryRun(false).setConfirmOmissions(true), version);
         draft.markApplied(text);
         if (prompt.isPresent()) {
             printConfirmedResult(reply, text);
@@ -94,12 +94,11 @@ public final class RulesEditCommand extends RulesChangeCommand {
 
     private boolean approveWithoutPrompt(ApplyRulesReply preview, String text) {
         printWarnings(preview);
-        List<String> risks = describeRisks(preview, text);
-        if (assumeYes || risks.isEmpty()) {
+        if (assumeYes || !needsYesFlag(preview)) {
             return true;
         }
         printReport(buildReport(preview, text, false));
-        printMessage("these rules " + String.join(" and ", risks) + "; to confirm, add --yes");
+        printMessage("these rules " + String.join(" and ", describeRisks(preview)) + "; to confirm, add --yes");
         return false;
     }
 }

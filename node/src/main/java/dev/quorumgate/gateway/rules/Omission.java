@@ -1,0 +1,96 @@
+package dev.quorumgate.gateway.rules;
+
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.Increment;
+import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.select.SelectorMatcher;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.StateView;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A protection of the stored rules that new rules would remove without saying so: the access section, or a setting
+ * without which the next push overwrites a stored total. A file that was written for another purpose looks the same.
+ *
+ * @param subject what the new rules lack
+ * @param consequence what would happen
+ * @param explicitForm the line with which the new rules would state the change
+ */
+public record Omission(String subject, String consequence, String explicitForm) {
+    private static final int COUNT_MAX = 20;
+    private static final int NAME_LENGTH_MAX = 250;
+
+    /** Returns the omissions in the order of the stored groups, with one for each rule or summed gauge. */
+    public static List<Omission> findAll(StateView view, Rules newRules) {
+        Rules oldRules = view.rules().document();
+        Set<Omission> found = new LinkedHashSet<>();
+        if (newRules.access().isEmpty() && !Permissions.of(oldRules, List.of()).isAllowedForAll(Permission.ADMIN)) {
+            found.add(new Omission(
+                    "the access section",
+                    "every client would get all permissions",
+                    "access: [{user: '*', may: admin}]"));
+        }
+        if (oldRules.hasAggregation()) {
+            view.byKey().forEachEntry((key, group) -> {
+                if (!group.isExpired() && found.size() < COUNT_MAX) {
+                    found.addAll(findForGroup(group, oldRules, newRules));
+                }
+            });
+        }
+        return found.stream().limit(COUNT_MAX).toList();
+    }
+
+    private static List<Omission> findForGroup(Group group, Rules oldRules, Rules newRules) {
+        int position = oldRules.findRuleIndex(group.key(), Rule::aggregation);
+        Optional<Aggregation> before = position < 0
+                ? Optional.empty()
+                : oldRules.list().get(position).aggregation().filter(Aggregation::isEnabled);
+        if (before.isEmpty()) {
+            return List.of();
+        }
+        Optional<Aggregation> after = newRules.findSetting(group.key(), Rule::aggregation, SelectorMatcher.DIRECT);
+        if (after.isEmpty()) {
+            String match = RulesWriter.quote(oldRules.list().get(position).selector());
+            return List.of(new Omission(
+                    "the aggregation rule for " + match,
+                    "the next push would overwrite its totals",
+                    "- {match: " + match + ", aggregate: false}"));
+        }
+        List<Omission> gauges = new ArrayList<>();
+        if (after.get().isEnabled() && before.get().sumsGauges() && !after.equals(before)) {
+            for (GroupFamily stored : group.families().toList()) {
+                MetricFamily family = stored.family();
+                if (Increment.isSummed(family, before.get())
+                        && !Increment.isSummed(family, after.get())
+                        && !statesGaugeMode(after.get(), family.name())) {
+                    String name = RulesWriter.quote(Utf16.truncate(family.name(), NAME_LENGTH_MAX));
+                    gauges.add(new Omission(
+                            "the mode of the summed gauge " + name,
+                            "the next push would overwrite its total",
+                            "gauges: {" + name + ": last}"));
+                }
+            }
+        }
+        return gauges;
+    }
+
+    private static boolean statesGaugeMode(Aggregation aggregation, String name) {
+        return aggregation.findGaugeKey(name).isPresent()
+                || aggregation.gauges().containsKey(Aggregation.OTHER_GAUGES);
+    }
+
+    /** Returns one line that names the omission and its remedies. */
+    public String describe() {
+        return "without " + subject + ", " + consequence + "; keep it, or write: " + explicitForm;
+    }
+}
