@@ -250,8 +250,7 @@ final class NodeAssembly implements Closeable {
         BootstrapHandshake handshake = new BootstrapHandshake(nodeIdentity, storage.needsBackup());
         ClusterBootstrap bootstrap =
                 new ClusterBootstrap(config.cluster(), nodeIdentity, client, handshake, build.version());
-        PortRestriction restriction =
-                new PortRestriction(webConfig, config.cluster().isInsecure());
+        PortRestriction restriction = new PortRestriction(webConfig);
         RaftNode node = components.register(
                 "replication",
                 createRaftNode(bootstrap, client, tls.map(NodeTls::memberTls), new LocalCallers(restriction)));

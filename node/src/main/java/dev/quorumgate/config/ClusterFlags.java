@@ -87,8 +87,7 @@ final class ClusterFlags {
                 deriveListenAddress(Flag.ADMIN_LISTEN_ADDRESS, self, self.adminPort(), listedSelf.isPresent())
                         .orElse(adminListen),
                 tls,
-                adminTls,
-                isInsecure);
+                adminTls);
         // After another error, the addresses may be placeholders.
         if (tls.isEmpty() && !isInsecure && errors.isEmpty()) {
             requireLoopback(cluster);

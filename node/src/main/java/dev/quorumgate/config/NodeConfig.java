@@ -124,7 +124,6 @@ public record NodeConfig(
      * @param adminListenAddress the listen address for the admin API, used by operators and other nodes
      * @param tls the TLS files for connections between nodes, or empty if TLS is disabled
      * @param adminTls the TLS files for the admin port, or empty if TLS is disabled
-     * @param isInsecure true if the operator allows both ports to listen on a network address without TLS
      */
     public record Cluster(
             Member self,
@@ -135,8 +134,7 @@ public record NodeConfig(
             ListenAddress listenAddress,
             ListenAddress adminListenAddress,
             Optional<TlsFiles> tls,
-            Optional<TlsFiles> adminTls,
-            boolean isInsecure) {
+            Optional<TlsFiles> adminTls) {
         public Cluster {
             joinAddresses = List.copyOf(joinAddresses);
         }

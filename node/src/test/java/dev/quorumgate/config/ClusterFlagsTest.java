@@ -176,8 +176,7 @@ class ClusterFlagsTest {
                         .cluster()
                         .tls())
                 .isPresent();
-        assertThat(readConfig(machine, flags + " insecure").cluster().isInsecure())
-                .isTrue();
+        assertThat(readConfig(machine, flags + " insecure").cluster().tls()).isEmpty();
     }
 
     @ParameterizedTest

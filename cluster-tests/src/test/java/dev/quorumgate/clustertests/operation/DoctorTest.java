@@ -83,7 +83,11 @@ class DoctorTest {
         int port = FreePorts.allocate();
         Path web = Files.writeString(run.directory("web").resolve("web.yml"), hasUsers ? USERS : "{}");
         ClusterNode node = run.cluster()
-                .flags("--admin.listen-address=" + host + ":" + port, "--web.config.file=" + web, "--cluster.insecure")
+                .flags(
+                        "--admin.listen-address=" + host + ":" + port,
+                        "--web.config.file=" + web,
+                        "--web.public-health",
+                        "--cluster.insecure")
                 .startSingle("n1");
 
         Cli.Result result = Cli.of(run, List.of("127.0.0.1:" + port)).run("doctor", "-o", "json");

@@ -88,7 +88,8 @@ class ClosedByDefaultTest {
         Await.untilAsserted("the ports are open again", () -> assertAdmitted(node, NOBODY));
 
         write("web.yml", PASSWORDS);
-        Await.untilAsserted("passwords close the ports", () -> assertRejected(node, "HTTP clients must authenticate"));
+        Await.untilAsserted(
+                "passwords close the ports", () -> assertRejected(node, "the node authenticates HTTP clients"));
         InProcessCli.of(node).runChecked("health");
     }
 

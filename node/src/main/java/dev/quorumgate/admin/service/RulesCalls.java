@@ -124,15 +124,16 @@ final class RulesCalls {
         }
         addPreview(RulesPreview.of(view, rules, Instant.now()), reply);
         List<Omission> omissions = Omission.findAll(view, rules);
-        if (!omissions.isEmpty() && !request.getDryRun() && !request.getConfirmOmissions()) {
-            throw new OmissionException(omissions);
-        }
         omissions.forEach(omission -> reply.addOmissions(omission.subject()).addWarnings(omission.describe()));
         addWarningsAndLockout(view.rules().document(), rules, deadline, reply);
         reply.addAllWarnings(IneffectiveSettings.findWarnings(rules, view))
                 .addAllWarnings(UnmonitoredJobs.findWarnings(rules, view))
                 .addAllWarnings(SharedScheduleCheck.findWarnings(rules, view));
         boolean isRejected = request.getRefuseLockout() && reply.getNeedsConfirmation();
+        // The response to a lockout also lists the omissions, so that the operator sees all that --yes confirms.
+        if (!omissions.isEmpty() && !request.getDryRun() && !request.getConfirmOmissions() && !isRejected) {
+            throw new OmissionException(omissions);
+        }
         boolean isChange =
                 !rules.equals(view.rules().document()) || view.backlog().rules().isPresent();
         if (!request.getDryRun() && !isRejected && isChange) {

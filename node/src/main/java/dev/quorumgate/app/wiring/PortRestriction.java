@@ -13,18 +13,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PortRestriction implements Supplier<Optional<String>> {
     private final WebConfigFile webConfig;
-    private final boolean isInsecure;
     private volatile @Nullable Supplier<StateView> state;
     private volatile boolean isCaughtUp;
 
-    /**
-     * Creates the restriction.
-     *
-     * @param isInsecure true to admit everybody to a starting node, so that members can run as different users
-     */
-    public PortRestriction(WebConfigFile webConfig, boolean isInsecure) {
+    public PortRestriction(WebConfigFile webConfig) {
         this.webConfig = webConfig;
-        this.isInsecure = isInsecure;
     }
 
     public void setState(Supplier<StateView> latestView) {
@@ -40,13 +33,13 @@ public final class PortRestriction implements Supplier<Optional<String>> {
     public Optional<String> get() {
         if (HostDiagnosticsCollector.toAuthenticationConfig(webConfig.state().config())
                 .identifiesClients()) {
-            return Optional.of("HTTP clients must authenticate");
+            return Optional.of("the node authenticates HTTP clients");
         }
         Supplier<StateView> latestView = state;
-        if (latestView != null && !latestView.get().rules().document().access().isEmpty()) {
+        if (latestView != null && latestView.get().rules().document().restrictsAccess()) {
             return Optional.of("the cluster has access rules");
         }
-        return isCaughtUp || isInsecure
+        return isCaughtUp
                 ? Optional.empty()
                 : Optional.of("the node is starting, and does not know its access rules yet");
     }

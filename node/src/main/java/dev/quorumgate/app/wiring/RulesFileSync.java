@@ -88,9 +88,6 @@ public final class RulesFileSync {
             agreedAtNanos = OptionalLong.empty();
             return;
         }
-        if (isStillRejected(content, cluster.reader.latestView())) {
-            return;
-        }
         try {
             // The version must be read before the reports, so that any later change makes this one fail.
             StateView view = cluster.reader.readLinearizable().get();
@@ -104,7 +101,10 @@ public final class RulesFileSync {
                 recordDifference(
                         "no majority of the voters has it: " + describeFiles(members, content),
                         isWaiting || members.governingRulesFile().isPresent());
-            } else if (!isStored(content, view) && view.backlog().rules().isEmpty() && isMyTurn(members)) {
+            } else if (!isStored(content, view)
+                    && view.backlog().rules().isEmpty()
+                    && !isStillRejected(content, view)
+                    && isMyTurn(members)) {
                 apply(cluster, content, view.rules().version());
             }
         } catch (InterruptedException e) {

@@ -8,10 +8,14 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
+import io.grpc.health.v1.HealthGrpc;
 import java.util.Objects;
 import java.util.Optional;
 
-/** Applies {@link LocalCallers} to the admin port. */
+/**
+ * Applies {@link LocalCallers} to the admin port. Health checks are exempt, or the CLI would skip this node as not ready,
+ * and might run the command on another cluster.
+ */
 final class LocalCallerFilter extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<LocalCallers.Connection> CONNECTION = Attributes.Key.create("local-caller");
 
@@ -31,8 +35,11 @@ final class LocalCallerFilter extends ServerTransportFilter implements ServerInt
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        Optional<String> rejection =
-                Objects.requireNonNull(call.getAttributes().get(CONNECTION)).findRejection();
+        boolean isHealthCheck =
+                HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName());
+        Optional<String> rejection = isHealthCheck
+                ? Optional.empty()
+                : Objects.requireNonNull(call.getAttributes().get(CONNECTION)).findRejection();
         if (rejection.isEmpty()) {
             return next.startCall(call, headers);
         }

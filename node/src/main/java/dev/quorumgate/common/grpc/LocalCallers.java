@@ -66,7 +66,7 @@ public final class LocalCallers {
                                     + "; use sudo, or give the node certificates with --cluster.tls-dir");
         }
 
-        /** Returns null after an error, so that a lack of file descriptors does not lock a member out for good. */
+        /** Returns null if the lookup fails, so that a lack of file descriptors does not lock a member out for good. */
         private @Nullable Boolean lookUp() {
             if (!(client instanceof InetSocketAddress from) || !(server instanceof InetSocketAddress to)) {
                 return false;
@@ -78,7 +78,7 @@ public final class LocalCallers {
                         return user.get() == ROOT || user.get() == sockets.readUser();
                     }
                 }
-                return false;
+                return null;
             } catch (IOException e) {
                 return null;
             }

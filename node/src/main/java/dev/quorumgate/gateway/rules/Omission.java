@@ -4,8 +4,6 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.Increment;
-import dev.quorumgate.state.rules.Permission;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.SelectorMatcher;
@@ -24,9 +22,10 @@ import java.util.Set;
  *
  * @param subject what the new rules lack
  * @param consequence what would happen
+ * @param placement how to add the line. A rule must come last, or it could override rules that keep totals
  * @param explicitForm the line with which the new rules would state the change
  */
-public record Omission(String subject, String consequence, String explicitForm) {
+public record Omission(String subject, String consequence, String placement, String explicitForm) {
     private static final int COUNT_MAX = 20;
     private static final int NAME_LENGTH_MAX = 250;
 
@@ -34,10 +33,11 @@ public record Omission(String subject, String consequence, String explicitForm) 
     public static List<Omission> findAll(StateView view, Rules newRules) {
         Rules oldRules = view.rules().document();
         Set<Omission> found = new LinkedHashSet<>();
-        if (newRules.access().isEmpty() && !Permissions.of(oldRules, List.of()).isAllowedForAll(Permission.ADMIN)) {
+        if (newRules.access().isEmpty() && oldRules.restrictsAccess()) {
             found.add(new Omission(
                     "the access section",
                     "every client would get all permissions",
+                    "write",
                     "access: [{user: '*', may: admin}]"));
         }
         if (oldRules.hasAggregation()) {
@@ -64,6 +64,7 @@ public record Omission(String subject, String consequence, String explicitForm) 
             return List.of(new Omission(
                     "the aggregation rule for " + match,
                     "the next push would overwrite its totals",
+                    "add as the last rule",
                     "- {match: " + match + ", aggregate: false}"));
         }
         List<Omission> gauges = new ArrayList<>();
@@ -77,6 +78,7 @@ public record Omission(String subject, String consequence, String explicitForm) 
                     gauges.add(new Omission(
                             "the mode of the summed gauge " + name,
                             "the next push would overwrite its total",
+                            "add to its rule",
                             "gauges: {" + name + ": last}"));
                 }
             }
@@ -91,6 +93,6 @@ public record Omission(String subject, String consequence, String explicitForm) 
 
     /** Returns one line that names the omission and its remedies. */
     public String describe() {
-        return "without " + subject + ", " + consequence + "; keep it, or write: " + explicitForm;
+        return "without " + subject + ", " + consequence + "; keep it, or " + placement + ": " + explicitForm;
     }
 }

@@ -93,6 +93,11 @@ public final class Rules {
         return access;
     }
 
+    /** Returns whether there is an access section that denies anything to an anonymous client. */
+    public boolean restrictsAccess() {
+        return !access.isEmpty() && !Permissions.of(this, List.of()).isAllowedForAll(Permission.ADMIN);
+    }
+
     public Stream<GroupSelector> selectors() {
         return Stream.concat(rules.stream().map(Rule::selector), access.stream().map(Grant::selector));
     }

@@ -159,7 +159,8 @@ public final class RecoverApplyCommand extends CliCommand {
 
     /** A survivor can be a majority of the new cluster, so a rules file that the old cluster ignored takes effect. */
     private static Optional<String> findRulesFileProblem(Path path, Rules recovered) {
-        String effect = "; a sole member's file replaces all stored rules, including expiry and access";
+        String effect =
+                "; a sole member's file replaces all stored rules, and the node serves no clients if the file omits a protection";
         if (!path.isAbsolute()) {
             return Optional.of(
                     "'" + path + "' was not checked, because the node's working directory is unknown" + effect);

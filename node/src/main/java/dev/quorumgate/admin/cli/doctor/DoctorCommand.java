@@ -5,6 +5,7 @@ import dev.quorumgate.admin.cli.base.ClusterIdCheck;
 import dev.quorumgate.admin.cli.base.Endpoints;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.admin.cli.base.OnlineCommand;
+import dev.quorumgate.admin.cli.base.ServerErrors;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.proto.admin.AdminServiceGrpc.AdminServiceBlockingStub;
 import dev.quorumgate.proto.admin.DiagnoseReply;
@@ -94,6 +95,13 @@ public final class DoctorCommand extends OnlineCommand {
             status = Optional.of(endpoints.stub().status(StatusRequest.getDefaultInstance()));
         } catch (CliException | StatusRuntimeException e) {
             failure = Optional.of(e); // rethrown after the findings are printed
+            if (e instanceof StatusRuntimeException rejection) {
+                findings.addError(
+                        "endpoints",
+                        endpoints.selectedAddress(),
+                        "the cluster was not checked",
+                        String.valueOf(ServerErrors.toCliException(rejection).getMessage()));
+            }
         }
         UnreachableMemberFindings unreachable =
                 new UnreachableMemberFindings(status.orElse(StatusReply.getDefaultInstance()));

@@ -70,7 +70,10 @@ public final class RulesApplyCommand extends RulesFileCommand {
             printMessage("nothing was changed; to add a rule to the existing ones, use 'rules edit'");
             return ExitCode.REFUSED;
         }
-        printConfirmedResult(sendRules(file(), request.setDryRun(false).setConfirmOmissions(true), version), text);
+        printConfirmedResult(
+                sendRules(
+                        file(), request.setDryRun(false).setConfirmOmissions(preview.getOmissionsCount() > 0), version),
+                text);
         return ExitCode.DONE;
     }
 }

@@ -82,7 +82,8 @@ public final class RulesEditCommand extends RulesChangeCommand {
             printMessage("nothing was changed");
             return ExitCode.REFUSED;
         }
-        ApplyRulesReply reply = sendRules(draft.path(), request.setDryRun(false).setConfirmOmissions(true), version);
+        ApplyRulesReply reply = sendRules(
+                draft.path(), request.setDryRun(false).setConfirmOmissions(preview.getOmissionsCount() > 0), version);
         draft.markApplied(text);
         if (prompt.isPresent()) {
             printConfirmedResult(reply, text);

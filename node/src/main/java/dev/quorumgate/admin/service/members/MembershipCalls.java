@@ -79,8 +79,7 @@ public final class MembershipCalls {
                             + joiningNode.previousId().get().name() + " " + joiningNode.node(),
                     false);
         }
-        opennessCheck.requireNoMoreOpen(
-                joiningNode.node(), !request.getForceClusterId().isEmpty(), deadline);
+        opennessCheck.requireNoMoreOpen(joiningNode.node(), deadline);
         out.send(nodeFinder.buildWaitingProgress(requested, before.allMembers(), quorum, false));
         ClusterConfiguration from = admin.configuration();
         if (respondIfAlreadyMember(from, requested, deadline, out)) {

@@ -8,7 +8,9 @@ import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.UnsafeOperationException;
+import dev.quorumgate.common.grpc.CallFailure;
 import dev.quorumgate.gateway.rules.AuthenticationConfig;
+import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,8 +21,11 @@ import java.util.concurrent.TimeUnit;
  * as open as its most open member. Runs on the leader.
  */
 public final class OpennessCheck {
-    /** Covers the moments in which a new leader applies its rules, or a new node's address resolves. */
-    private static final Duration PATIENCE = Duration.ofSeconds(8);
+    /** Covers the moment in which a new leader applies its rules. */
+    private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(4);
+
+    /** Covers a new node's DNS record, which can appear late. */
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(15);
 
     private static final long POLL_MILLIS = 200;
 
@@ -37,34 +42,29 @@ public final class OpennessCheck {
         this.authentication = authentication;
     }
 
-    /**
-     * Checks a node that is waiting to be added.
-     *
-     * @param isForced true to accept weaker authentication, which an operator may intend
-     */
-    void requireNoMoreOpen(Member node, boolean isForced, CallDeadline deadline)
+    /** Checks a node that is waiting to be added. {@code --force} does not apply, because it is about the quorum. */
+    void requireNoMoreOpen(Member node, CallDeadline deadline)
             throws UnsafeOperationException, MemberUnreachableException, InterruptedException {
-        long endNanos = System.nanoTime()
-                + deadline.remainingAtMost(PATIENCE.multipliedBy(2)).toNanos() / 2;
-        requireServingMember(node, endNanos, deadline);
+        requireServingMember(node, deadline);
         AuthenticationConfig own = authentication.fetch(admin.self(), deadline);
-        if (isForced || !own.identifiesClients()) {
+        if (!own.identifiesClients()) {
             return;
         }
-        Optional<String> missing = fetchPatiently(node, endNanos, deadline).findMissingCheck(own);
+        Optional<String> missing = fetchWithRetries(node, deadline).findMissingCheck(own);
         if (missing.isPresent()) {
             throw new UnsafeOperationException(
                     node.name() + " would serve all groups without " + missing.get() + ", unlike "
                             + admin.self().name(),
                     Optional.empty(),
                     "restart " + node.name() + " with the members' --web.config.file",
-                    true);
+                    false);
         }
     }
 
     /** A joining node relies on the stored rules and groups, which are incomplete until some voter has started. */
-    private void requireServingMember(Member node, long endNanos, CallDeadline deadline)
+    private void requireServingMember(Member node, CallDeadline deadline)
             throws UnsafeOperationException, InterruptedException {
+        CallDeadline limit = CallDeadline.after(deadline.remainingAtMost(STARTUP_TIMEOUT));
         while (true) {
             ClusterView view = MemberPoll.collectReports(admin, deadline);
             List<NodeReport> voters = view.configuration().voters().stream()
@@ -74,7 +74,7 @@ public final class OpennessCheck {
                     || !voters.stream().allMatch(voter -> voter.message().getStarting())) {
                 return;
             }
-            if (endNanos - System.nanoTime() <= 0) {
+            if (limit.isExpired()) {
                 throw new UnsafeOperationException(
                         node.name() + " would serve clients before the members do: "
                                 + voters.get(0).message().getUnreadyBecause(),
@@ -86,17 +86,23 @@ public final class OpennessCheck {
         }
     }
 
-    private AuthenticationConfig fetchPatiently(Member node, long endNanos, CallDeadline deadline)
+    private AuthenticationConfig fetchWithRetries(Member node, CallDeadline deadline)
             throws MemberUnreachableException, InterruptedException {
+        CallDeadline limit = CallDeadline.after(deadline.remainingAtMost(CONNECT_TIMEOUT));
         while (true) {
             try {
-                return authentication.fetch(node, deadline);
-            } catch (MemberUnreachableException e) {
-                if (endNanos - System.nanoTime() <= 0) {
-                    throw e;
+                return authentication.fetch(node, limit);
+            } catch (MemberUnreachableException | StatusRuntimeException e) {
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
+                if (limit.isExpired()) {
+                    throw new MemberUnreachableException(
+                            node.name(),
+                            node.adminAddress(),
+                            "the leader cannot reach " + node.name() + " at " + node.adminAddress()
+                                    + " to check its authentication: " + CallFailure.describe(e)
+                                    + "; nothing was changed");
                 }
             }
-            TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
     }
 }

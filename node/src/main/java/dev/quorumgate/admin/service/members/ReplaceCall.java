@@ -99,8 +99,7 @@ final class ReplaceCall {
             requireConnection(newMember, deadline);
         }
         if (alreadyAdded.isEmpty()) {
-            opennessCheck.requireNoMoreOpen(
-                    newMember, !request.getForceClusterId().isEmpty(), deadline);
+            opennessCheck.requireNoMoreOpen(newMember, deadline);
         }
         // The remaining steps continue if the client disconnects. A new leader runs them when the RPC is retried.
         long index = Context.current()
