@@ -285,6 +285,7 @@ final class NodeAssembly implements Closeable {
                 .readiness()
                 .setReadinessCheck(() -> guardedReader
                         .rejectionReason()
+                        .or(webConfig::lockReason)
                         .or(() -> node.fencingState().fencingReason()));
         return new Replication(
                 node, channels, client, handshake, bootstrap, alarms, rulesSync, gate, restriction, reader, commands);

@@ -86,7 +86,8 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
                 List.copyOf(web.passwords().keySet()),
                 clientAuth.requestsCertificate(),
                 web.verifiesClients(),
-                clientAuth.requestsCertificate() && !clientAuth.requiresCertificate());
+                clientAuth.requestsCertificate() && !clientAuth.requiresCertificate(),
+                web.isLocked());
     }
 
     private static String fileSystemType(Path storage) {

@@ -111,6 +111,17 @@ public final class YamlMapping {
         return entries.containsKey(key);
     }
 
+    /** Returns whether {@code key} is present, but its value is null, an empty string or an empty list. */
+    public boolean lacksValue(String key) {
+        return hasKey(key)
+                && readNode(key)
+                        .map(node -> (node instanceof ScalarNode scalar
+                                        && scalar.getValue().isEmpty())
+                                || (node instanceof SequenceNode list
+                                        && list.getValue().isEmpty()))
+                        .orElse(true);
+    }
+
     public boolean hasMapping(String key) {
         return readNode(key).filter(MappingNode.class::isInstance).isPresent();
     }

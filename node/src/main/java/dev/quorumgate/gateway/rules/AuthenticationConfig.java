@@ -8,11 +8,24 @@ import java.util.Optional;
  * The parts of a node's web configuration that determine how HTTP clients are identified.
  *
  * @param users the basic auth user names, sorted
+ * @param isLocked true while the node rejects all requests, because it cannot apply its changed web configuration
  */
 public record AuthenticationConfig(
-        List<String> users, boolean asksForCertificates, boolean verifiesCertificates, boolean isCertificateOptional) {
+        List<String> users,
+        boolean asksForCertificates,
+        boolean verifiesCertificates,
+        boolean isCertificateOptional,
+        boolean isLocked) {
     public AuthenticationConfig {
         users = users.stream().sorted().toList();
+    }
+
+    public AuthenticationConfig(
+            List<String> users,
+            boolean asksForCertificates,
+            boolean verifiesCertificates,
+            boolean isCertificateOptional) {
+        this(users, asksForCertificates, verifiesCertificates, isCertificateOptional, false);
     }
 
     public static AuthenticationConfig fromProto(DiagnoseReply.Logins message) {
@@ -20,7 +33,8 @@ public record AuthenticationConfig(
                 message.getUsersList(),
                 message.getAsksForCertificates(),
                 message.getVerifiesCertificates(),
-                message.getCertificateIsOptional());
+                message.getCertificateIsOptional(),
+                message.getLocked());
     }
 
     public DiagnoseReply.Logins toProto() {
@@ -29,16 +43,20 @@ public record AuthenticationConfig(
                 .setAsksForCertificates(asksForCertificates)
                 .setVerifiesCertificates(verifiesCertificates)
                 .setCertificateIsOptional(isCertificateOptional)
+                .setLocked(isLocked)
                 .build();
     }
 
-    /** Returns whether the node checks passwords or client certificates. */
+    /** Returns whether the node checks passwords or client certificates, or admits nobody. */
     public boolean identifiesClients() {
-        return !users.isEmpty() || asksForCertificates;
+        return !users.isEmpty() || asksForCertificates || isLocked;
     }
 
     /** Returns a check of clients that {@code other} makes and this node does not, as a noun phrase. */
     public Optional<String> findMissingCheck(AuthenticationConfig other) {
+        if (other.isLocked && !identifiesClients()) {
+            return Optional.of("authentication");
+        }
         if (users.isEmpty() && !other.users.isEmpty()) {
             return Optional.of("basic auth");
         }
@@ -60,6 +78,9 @@ public record AuthenticationConfig(
 
     /** Describes the authentication method and users, as a phrase that completes a sentence such as "n1 has …". */
     public String describe() {
+        if (isLocked) {
+            return "no admitted clients (its web configuration has an error)";
+        }
         if (!users.isEmpty()) {
             return "basic auth for " + AccessUserCheck.quoteNames(users)
                     + (verifiesCertificates ? " (so the names in client certificates are ignored)" : "");

@@ -24,7 +24,8 @@ public final class AuthHandler implements Handler {
     private static final String EARLY_DECISION_ATTRIBUTE = EarlyDecision.class.getName();
 
     private final RequestAuthenticator authenticator;
-    private final Set<String> publicPaths;
+    private final Set<String> healthPaths;
+    private final boolean isHealthPublic;
     private final RequestBodies bodies;
 
     private record EarlyDecision(CompletableFuture<RequestAuthenticator.Decision> decision) {}
@@ -32,12 +33,9 @@ public final class AuthHandler implements Handler {
     public AuthHandler(RequestAuthenticator authenticator, NodeConfig.Web web, RequestBodies bodies) {
         this.authenticator = authenticator;
         this.bodies = bodies;
-        this.publicPaths = web.publicHealth()
-                ? Set.of(
-                        web.routePrefix() + "/-/healthy",
-                        web.routePrefix() + "/-/ready",
-                        web.routePrefix() + "/-/leader")
-                : Set.of();
+        this.healthPaths = Set.of(
+                web.routePrefix() + "/-/healthy", web.routePrefix() + "/-/ready", web.routePrefix() + "/-/leader");
+        this.isHealthPublic = web.publicHealth();
     }
 
     /**
@@ -78,10 +76,13 @@ public final class AuthHandler implements Handler {
 
     /**
      * Returns whether the request is a health check that needs no authentication. The raw path must match exactly;
-     * other encodings of the same route are not exempt.
+     * other encodings of the same route are not exempt. A locked node always responds to health checks, because a failed
+     * liveness probe would restart it with a file that prevents startup.
      */
     private boolean isPublicHealthCheck(Context ctx) {
-        return publicPaths.contains(Requests.rawPath(ctx)) && ctx.method().equals(HandlerType.GET);
+        return (isHealthPublic || authenticator.config().isLocked())
+                && healthPaths.contains(Requests.rawPath(ctx))
+                && ctx.method().equals(HandlerType.GET);
     }
 
     private void applyDecision(RequestAuthenticator.Decision decision, Context ctx) {

@@ -5,7 +5,6 @@ import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.Requests;
-import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import io.javalin.config.RouterConfig;
 import io.javalin.event.HandlerMetaInfo;
@@ -157,8 +156,7 @@ public final class Cors {
         Optional<String> origin = findAllowedOrigin(ctx);
         origin.ifPresent(allowed -> ctx.header(Header.ACCESS_CONTROL_ALLOW_ORIGIN, allowed));
         // The Beacon API always includes credentials. Allowing them is harmless if the node has no authentication.
-        WebConfig config = webConfig.get().config();
-        boolean isAuthDisabled = config.passwords().isEmpty() && !config.verifiesClients();
+        boolean isAuthDisabled = !webConfig.get().config().authenticatesClients();
         if (origin.filter(allowed -> isAuthDisabled || origins.orElseThrow().isExplicitlyAllowed(allowed))
                 .isPresent()) {
             ctx.header(Header.ACCESS_CONTROL_ALLOW_CREDENTIALS, "true");

@@ -31,7 +31,8 @@ public final class RequestAuthenticator implements AutoCloseable {
     public enum Denial {
         RATE_LIMIT(429, "Too Many Requests"),
         NO_PASSWORD(401, "Unauthorized"),
-        TOO_MANY_PASSWORDS(503, "too many passwords are being checked; try again soon");
+        TOO_MANY_PASSWORDS(503, "too many passwords are being checked; try again soon"),
+        LOCKED(503, WebConfigFile.LOCK_REASON);
 
         private final int status;
         private final String message;
@@ -97,6 +98,9 @@ public final class RequestAuthenticator implements AutoCloseable {
         WebConfigFile.State current = webConfig.get();
         if (rateLimit.isPresent() && !rateLimit.get().tryAcquire()) {
             return CompletableFuture.completedFuture(Decision.deny(Denial.RATE_LIMIT));
+        }
+        if (current.config().isLocked()) {
+            return CompletableFuture.completedFuture(Decision.deny(Denial.LOCKED));
         }
         if (current.config().passwords().isEmpty()) {
             Optional<X509Certificate> verified =

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Reads the {@code tls_server_config} section of the web configuration file. */
 record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> errors) {
@@ -52,6 +53,16 @@ record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> errors) {
         }
         if (!allowedNames.isEmpty() && !clientAuth.requestsCertificate()) {
             section.reject("client_allowed_sans", "without client_auth_type, clients need no certificate");
+        }
+        // Without these keys, more clients are admitted. An empty value is no evidence that this is intended.
+        if (section.lacksValue("client_allowed_sans") && clientAuth.requestsCertificate()) {
+            section.reject("client_allowed_sans", "expected at least one name; to allow any name, remove the key");
+        }
+        if (clientCa.isEmpty() && clientAuth.verifiesCertificate()) {
+            Stream.of("client_ca_file", "client_ca")
+                    .filter(section::lacksValue)
+                    .forEach(name ->
+                            section.reject(name, "the value is missing; to trust the system's CAs, remove the key"));
         }
         if (certificate.isEmpty()) {
             errors.add(section.position(), "missing one of cert or cert_file: TLS needs a certificate");

@@ -17,6 +17,8 @@ import javax.net.ssl.SSLParameters;
  * @param headers the headers added to every response
  * @param passwords the password hashes by user name, or empty if basic auth is disabled
  * @param warnings warnings about the file, each with its line and column
+ * @param isLocked true if every request must be rejected, because the file has changed and may now restrict clients in
+ *     a way that is not in effect
  */
 public record WebConfig(
         Optional<Tls> tls,
@@ -24,10 +26,11 @@ public record WebConfig(
         SortedMap<String, String> headers,
         Optional<RateLimit> rateLimit,
         Map<String, Secret> passwords,
-        List<String> warnings) {
+        List<String> warnings,
+        boolean isLocked) {
     /** The configuration for an empty or absent file: no TLS and no basic auth. */
     public static final WebConfig NONE =
-            new WebConfig(Optional.empty(), true, new TreeMap<>(), Optional.empty(), Map.of(), List.of());
+            new WebConfig(Optional.empty(), true, new TreeMap<>(), Optional.empty(), Map.of(), List.of(), false);
 
     public WebConfig {
         headers = Collections.unmodifiableSortedMap(new TreeMap<>(headers));
@@ -62,6 +65,28 @@ public record WebConfig(
             curves = List.copyOf(curves);
         }
 
+        /** Returns whether both settings admit the same clients, apart from changes within the CA file. */
+        boolean hasSameClientPolicy(Tls other) {
+            return clientAuth == other.clientAuth
+                    && clientAllowedNames.equals(other.clientAllowedNames)
+                    && clientCa.flatMap(PemSource::file).equals(other.clientCa.flatMap(PemSource::file))
+                    && clientCa.map(PemSource::inline).equals(other.clientCa.map(PemSource::inline));
+        }
+
+        /** Returns the key of a restriction on clients that these settings have, and {@code next} lacks. */
+        Optional<String> findRestrictionMissingFrom(Tls next) {
+            if ((clientAuth.requiresCertificate() && !next.clientAuth.requiresCertificate())
+                    || (clientAuth.verifiesCertificate() && !next.clientAuth.verifiesCertificate())) {
+                return Optional.of("client_auth_type");
+            }
+            if (clientAuth.verifiesCertificate() && clientCa.isPresent() && next.clientCa.isEmpty()) {
+                return Optional.of("client_ca_file");
+            }
+            return !clientAllowedNames.isEmpty() && next.clientAllowedNames.isEmpty()
+                    ? Optional.of("client_allowed_sans")
+                    : Optional.empty();
+        }
+
         /** Sets the curves, and the order of the cipher suites, for one connection. */
         public void applyPreferences(SSLParameters parameters) {
             if (cipherSuites.isEmpty()) { // an explicit list may exist for compliance
@@ -84,5 +109,19 @@ public record WebConfig(
     /** Returns whether client certificates are verified, so that the names in them can be trusted. */
     public boolean verifiesClients() {
         return tls.isPresent() && tls.get().clientAuth().verifiesCertificate();
+    }
+
+    /** Returns whether the node checks passwords or client certificates, or admits nobody. */
+    public boolean authenticatesClients() {
+        return !passwords.isEmpty() || verifiesClients() || isLocked;
+    }
+
+    WebConfig withTls(Optional<Tls> other) {
+        return new WebConfig(other, http2, headers, rateLimit, passwords, warnings, isLocked);
+    }
+
+    /** Returns a locked copy, unless passwords keep unknown clients out anyway. */
+    WebConfig lockUnlessPasswords() {
+        return new WebConfig(tls, http2, headers, rateLimit, passwords, warnings, passwords.isEmpty());
     }
 }

@@ -23,6 +23,9 @@ import org.slf4j.LoggerFactory;
  * read the {@link #state}.
  */
 public final class WebConfigFile implements Closeable {
+    public static final String LOCK_REASON = "this node rejects all requests, because it cannot apply its changed"
+            + " --web.config.file; its log and 'quorumgate doctor' show the error";
+
     private static final Logger logger = LoggerFactory.getLogger(WebConfigFile.class);
 
     private final Optional<Path> file;
@@ -74,6 +77,11 @@ public final class WebConfigFile implements Closeable {
         return reloadError;
     }
 
+    /** Returns why the node rejects all requests, or empty if it does not. Anonymous clients may see the reason. */
+    public Optional<String> lockReason() {
+        return state.config().isLocked() ? Optional.of(LOCK_REASON) : Optional.empty();
+    }
+
     /** Returns a warning if the certificate in use has expired or is not yet valid. */
     public Optional<String> expiryWarning() {
         return state.tls()
@@ -112,39 +120,72 @@ public final class WebConfigFile implements Closeable {
                     "basic_auth_users has no users any more; restart the node to disable basic auth");
         }
         if (!errors.isEmpty()) {
-            reloadError = formatErrors(errors);
+            // The file may be an attempt to add the first user, or to restrict client certificates.
+            state = new State(previous.config().lockUnlessPasswords(), previous.tls());
+            reloadError = formatErrors(errors, state);
             logger.error(
-                    "the web configuration is invalid; the node keeps the last valid one{}: {}",
-                    previous.config().passwords().isEmpty() ? ", which does not require basic auth" : "",
+                    "the web configuration is invalid; the node {}: {}",
+                    state.config().isLocked() ? "rejects all requests until it is valid" : "keeps the last valid one",
                     errors);
             return;
         }
         warnIfRestartRequired(previous.config(), config);
-        Optional<TlsMaterial> material = loadTlsMaterial(config, errors);
-        if (!errors.isEmpty()) {
-            logger.error("the new certificates are unusable; the node keeps the old ones: {}", errors);
-        }
+        State next = applyTls(previous, config, path, errors);
         boolean isRepaired = reloadError.isPresent() && errors.isEmpty();
-        reloadError = formatErrors(errors);
-        State next = material.isEmpty()
-                ? new State(withTls(config, previous.config().tls()), previous.tls())
-                : new State(config, material);
+        state = next;
+        reloadError = formatErrors(errors, next);
         if (!next.equals(previous) || isRepaired) {
             config.warnings().forEach(logger::warn);
-            state = next;
             expiryWarning().ifPresent(logger::warn);
             listeners.forEach(listener -> listener.accept(next));
             logger.atInfo().addKeyValue("file", path).log("web configuration reloaded");
         }
     }
 
-    private static Optional<String> formatErrors(ValidationErrors<SourcePosition> errors) {
-        return !errors.isEmpty() ? Optional.of(errors.toString()) : Optional.empty();
+    /** Returns the state for a valid file. It has the previous TLS settings if the new ones cannot take effect. */
+    private State applyTls(State previous, WebConfig config, Path path, ValidationErrors<SourcePosition> errors) {
+        Optional<WebConfig.Tls> current = previous.config().tls();
+        State unchanged = new State(config.withTls(current), previous.tls());
+        if (config.tls().isEmpty()) {
+            return unchanged;
+        }
+        WebConfig.Tls wanted = config.tls().get();
+        Optional<TlsMaterial> material = loadTlsMaterial(config, errors);
+        // Like the last user, a restriction may be missing only because the file is truncated.
+        Optional<String> missingKey = current.flatMap(tls -> tls.findRestrictionMissingFrom(wanted));
+        if (missingKey.isPresent()) {
+            errors.add(
+                    SourcePosition.startOf(path),
+                    missingKey.get()
+                            + " no longer restricts clients as before; restart the node to admit more clients");
+            logger.error("the node keeps its TLS settings: {}", errors);
+            return unchanged;
+        }
+        boolean canApply = current.isPresent() && material.isPresent();
+        if (!canApply
+                && wanted.clientAuth().requiresCertificate()
+                && current.filter(wanted::hasSameClientPolicy).isEmpty()) {
+            if (current.isEmpty()) {
+                errors.add(
+                        SourcePosition.startOf(path), "client certificates need TLS; restart the node to turn it on");
+            }
+            State next = new State(unchanged.config().lockUnlessPasswords(), previous.tls());
+            logger.error(
+                    "the new settings for client certificates are not in effect{}: {}",
+                    next.config().isLocked() ? ", so the node rejects all requests" : "",
+                    errors);
+            return next;
+        }
+        if (!errors.isEmpty()) {
+            logger.error("the new certificates are unusable; the node keeps the old ones: {}", errors);
+        }
+        return canApply ? new State(config, material) : unchanged;
     }
 
-    private static WebConfig withTls(WebConfig config, Optional<WebConfig.Tls> tls) {
-        return new WebConfig(
-                tls, config.http2(), config.headers(), config.rateLimit(), config.passwords(), config.warnings());
+    private static Optional<String> formatErrors(ValidationErrors<SourcePosition> errors, State next) {
+        return errors.isEmpty()
+                ? Optional.empty()
+                : Optional.of(errors + (next.config().isLocked() ? "; meanwhile, the node rejects all requests" : ""));
     }
 
     private static void warnIfRestartRequired(WebConfig previous, WebConfig config) {
@@ -159,7 +200,12 @@ public final class WebConfigFile implements Closeable {
     private WebConfig loadConfig(Path path, ValidationErrors<SourcePosition> errors) {
         watcher.watch(List.of(path));
         try {
-            return WebConfigReader.read(BoundedFileReader.readText(path), path, errors);
+            String text = BoundedFileReader.readText(path);
+            // Many programs empty a file before they write it, which must not unlock the node.
+            if (text.isBlank() && state.config().isLocked()) {
+                errors.add(SourcePosition.startOf(path), "the file is empty; to run without authentication, write {}");
+            }
+            return WebConfigReader.read(text, path, errors);
         } catch (IOException e) {
             errors.add(SourcePosition.startOf(path), String.valueOf(e.getMessage()));
             return WebConfig.NONE;

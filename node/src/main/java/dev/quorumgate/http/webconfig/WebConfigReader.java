@@ -67,9 +67,12 @@ record WebConfigReader(ValidationErrors<SourcePosition> errors) {
         Map<String, Secret> passwords = root.readMapping("basic_auth_users")
                 .map(this::readPasswordHashes)
                 .orElse(Map.of());
+        if (root.lacksValue("basic_auth_users")) {
+            root.reject("basic_auth_users", "expected at least one user; to run without basic auth, remove the key");
+        }
         http.ifPresent(YamlMapping::rejectUnknownKeys);
         root.rejectUnknownKeys();
-        return new WebConfig(tls, http2, headers, rateLimit, passwords, errors.warnings());
+        return new WebConfig(tls, http2, headers, rateLimit, passwords, errors.warnings(), false);
     }
 
     private SortedMap<String, String> readHeaders(YamlMapping http) {

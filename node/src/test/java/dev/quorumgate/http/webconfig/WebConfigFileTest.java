@@ -2,6 +2,7 @@ package dev.quorumgate.http.webconfig;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.quorumgate.common.tls.DatedCertificate;
 import dev.quorumgate.http.TestCertificates;
@@ -10,15 +11,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: an invalid web configuration file leaves the active configuration, which HTTP and gRPC share, unchanged. The
- * error is reported until the file is fixed.
+ * Goal: an invalid web configuration file leaves a node with passwords unchanged, and never leaves a node more open
+ * than intended. The error is reported until the file is fixed.
  */
 @Tag("slow")
 class WebConfigFileTest {
@@ -57,16 +61,69 @@ class WebConfigFileTest {
     }
 
     @Test
+    void invalidFileLocksNodeWithoutPasswordsUntilItIsValid(@TempDir Path directory) throws IOException {
+        Path file = Files.writeString(directory.resolve("web.yml"), "{}");
+        try (WebConfigFile config = WebConfigFile.open(Optional.of(file))) {
+            assertThat(config.state().config().authenticatesClients()).isFalse();
+            config.startWatching();
+
+            Files.writeString(file, USERS.replace("users", "user"));
+            await().until(() -> config.reloadError().toString().contains("rejects all requests"));
+            assertThat(config.state().config().authenticatesClients()).isTrue();
+
+            Files.writeString(file, "");
+            await().until(() -> config.reloadError().toString().contains("the file is empty"));
+            assertThat(config.lockReason()).isPresent();
+
+            Files.writeString(file, "{}");
+            await().until(() -> config.reloadError().isEmpty());
+            assertThat(config.lockReason()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("clientPolicyChanges")
+    void keepsTlsSettingsOrLocks(String error, String before, String after, boolean locks, @TempDir Path directory)
+            throws IOException {
+        Path file = Files.writeString(directory.resolve("web.yml"), before);
+        try (WebConfigFile config = WebConfigFile.open(Optional.of(file))) {
+            Optional<WebConfig.Tls> tls = config.state().config().tls();
+            config.startWatching();
+
+            Files.writeString(file, after);
+
+            await().until(() -> config.reloadError().toString().contains(error));
+            assertThat(config.lockReason().isPresent()).isEqualTo(locks);
+            assertThat(config.state().config().tls()).isEqualTo(tls);
+        }
+    }
+
+    static Stream<Arguments> clientPolicyChanges() {
+        String tls = TestCertificates.serverTlsConfig("ec");
+        String required = tls + "  client_auth_type: RequireAndVerifyClientCert\n";
+        String verified = required + "  client_ca_file: " + TestCertificates.certificate("ca") + "\n";
+        String lostKey = verified.replace(TestCertificates.key("ec").toString(), "lost.key");
+        return Stream.of(
+                arguments("expected at least one name", verified, verified + "  client_allowed_sans: []", true),
+                arguments("lost.crt", tls, required + "  client_ca_file: lost.crt", true),
+                arguments("client certificates need TLS", "{}", verified, true),
+                arguments("client certificates need TLS", USERS, verified + USERS, false),
+                arguments("lost.key", verified, lostKey, false),
+                arguments("client_auth_type no longer", verified, tls, false),
+                arguments("client_ca_file no longer", verified, required, false),
+                arguments("client_allowed_sans no longer", verified + "  client_allowed_sans: [a]", verified, false));
+    }
+
+    @Test
     void expiredCertificateDoesNotReplaceValidCertificate(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("web.yml"), TestCertificates.serverTlsConfig("ec"));
         try (WebConfigFile config = WebConfigFile.open(Optional.of(file))) {
             config.startWatching();
 
-            Files.writeString(
-                    file,
-                    TestCertificates.serverTlsConfig("expired")
-                            + "  client_auth_type: RequireAndVerifyClientCert\n  client_ca_file: "
-                            + TestCertificates.certificate("another") + "\n" + USERS);
+            String clients = "  client_auth_type: RequireAndVerifyClientCert\n  client_ca_file: "
+                    + TestCertificates.certificate("another") + "\n" + USERS;
+
+            Files.writeString(file, TestCertificates.serverTlsConfig("expired") + clients);
 
             await().until(() -> config.state().config().passwords().containsKey("alice"));
             assertThat(certificateSubject(config)).isEqualTo("CN=ec");
@@ -76,7 +133,7 @@ class WebConfigFileTest {
                     .extracting(ca -> ca.getSubjectX500Principal().getName())
                     .containsExactly("CN=another");
 
-            Files.writeString(file, TestCertificates.serverTlsConfig("rsa") + USERS);
+            Files.writeString(file, TestCertificates.serverTlsConfig("rsa") + clients);
 
             await().until(() -> certificateSubject(config).equals("CN=rsa"));
             assertThat(config.reloadError()).isEmpty();

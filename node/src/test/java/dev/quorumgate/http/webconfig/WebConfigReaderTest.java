@@ -25,6 +25,7 @@ class WebConfigReaderTest {
     private static final Path FILE = Path.of("/etc/web.yml");
     private static final String HASH = "$2y$10$" + "a".repeat(53);
     private static final String TLS = "tls_server_config:\n  cert_file: a\n  key_file: b\n";
+    private static final String VERIFIED = TLS + "  client_auth_type: RequireAndVerifyClientCert\n";
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("invalidConfigs")
@@ -69,6 +70,18 @@ class WebConfigReaderTest {
                         "names without a policy",
                         TLS + "  client_allowed_sans: [c]",
                         "4:3: client_allowed_sans: without client_auth_type"),
+                arguments(
+                        "no users", "basic_auth_users:\n  # a: b", "1:1: basic_auth_users: expected at least one user"),
+                arguments(
+                        "an empty list of names",
+                        VERIFIED + "  client_allowed_sans: []",
+                        "5:3: client_allowed_sans: expected at least one name"),
+                arguments(
+                        "no list of names",
+                        VERIFIED + "  client_allowed_sans:",
+                        "5:3: client_allowed_sans: expected at least one name"),
+                arguments("no CA file", VERIFIED + "  client_ca_file: ''", "5:3: client_ca_file: the value is missing"),
+                arguments("no CA", VERIFIED + "  client_ca:", "5:3: client_ca: the value is missing"),
                 arguments(
                         "a policy",
                         TLS + "  client_auth_type: RequireAndVerify",
@@ -126,9 +139,24 @@ class WebConfigReaderTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"", "# nothing\n", "---\n", "tls_server_config:\n", "tls_server_config: {}", "rate_limit: {}"})
+            strings = {
+                "",
+                "# nothing\n",
+                "---\n",
+                "tls_server_config:\n",
+                "tls_server_config: {}",
+                "rate_limit: {}",
+                "basic_auth_users: {}"
+            })
     void emptyFileEnablesNeitherTlsNorBasicAuth(String text) {
         assertThat(read(text)).isEqualTo(WebConfig.NONE);
+    }
+
+    /** Programs that generate the file write every key. */
+    @Test
+    void acceptsEmptyClientSettingsWithoutClientCertificates() {
+        assertThat(read(TLS + "  client_auth_type: ''\n  client_ca_file: ''\n  client_allowed_sans: []\n"))
+                .isEqualTo(read(TLS));
     }
 
     @Test

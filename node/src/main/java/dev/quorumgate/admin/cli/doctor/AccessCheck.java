@@ -4,9 +4,9 @@ import dev.quorumgate.gateway.rules.AccessUserCheck;
 import dev.quorumgate.gateway.rules.AuthenticationConfig;
 import dev.quorumgate.proto.admin.DiagnoseReply;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Checks that the users in the access rules can authenticate, and that all members have the same users. */
@@ -17,9 +17,22 @@ final class AccessCheck {
 
     /** Checks the members' users against the newest access rules. */
     static void run(List<DiagnoseReply> replies, Findings findings) {
-        Map<String, AuthenticationConfig> authByMember = new HashMap<>();
+        Map<String, AuthenticationConfig> authByMember = new TreeMap<>();
         replies.forEach(reply -> authByMember.put(
                 reply.getReport().getMember().getName(), AuthenticationConfig.fromProto(reply.getLogins())));
+        authByMember.forEach((member, auth) -> {
+            if (auth.isLocked()) {
+                findings.addError(
+                        ACCESS,
+                        member,
+                        "the node rejects all pushes and scrapes, because it cannot apply its changed web configuration",
+                        "correct the error that the BAD_CONFIG alarm names");
+            }
+        });
+        authByMember.values().removeIf(AuthenticationConfig::isLocked);
+        if (authByMember.isEmpty()) {
+            return;
+        }
         replies.stream()
                 .max(Comparator.comparingLong(reply -> reply.getReport().getAppliedIndex()))
                 .ifPresent(

@@ -26,6 +26,16 @@ class AccessCheckTest {
                         + " n1, n2 have basic auth for \"etl\"; n3 has no users");
     }
 
+    @Test
+    void reportsLockedMemberAsErrorInsteadOfAsOpen() {
+        DiagnoseReply.Builder locked = memberReply("n2");
+        locked.getLoginsBuilder().setLocked(true);
+
+        assertThat(runCheck(memberReply("n1", "etl"), locked))
+                .anyMatch(finding -> finding.startsWith("ERROR n2: the node rejects all pushes and scrapes"))
+                .noneMatch(finding -> finding.contains("no users"));
+    }
+
     private static DiagnoseReply.Builder memberReply(String name, String... users) {
         DiagnoseReply.Builder reply = DiagnoseReply.newBuilder();
         reply.getReportBuilder().getMemberBuilder().setName(name);
