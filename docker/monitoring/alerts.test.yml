@@ -510,6 +510,21 @@ tests:
         eval_time: 80m
         exp_samples:
           - {labels: 'ALERTS{alertname="QuorumgatePushesRefused", alertstate="firing", severity="info", job="quorumgate-nodes", reason="inconsistent"}', value: 1}
+  - name: one push has an old password
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_pushes_refused_total{job="quorumgate-nodes", instance="n1", reason="unauthorized"}', values: '0x30 1x70'}
+      # A node that restarts after earlier rejections.
+      - {series: 'quorumgate_pushes_refused_total{job="quorumgate-nodes", instance="n2", reason="unauthorized"}', values: '7x10 0x90'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 29m, exp_samples: []}
+      - expr: ALERTS
+        eval_time: 32m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="QuorumgateSenderLockedOut", alertstate="firing", severity="warning", job="quorumgate-nodes"}', value: 1}
+      - {expr: ALERTS, eval_time: 95m, exp_samples: []}
   - name: scrapes are refused
     interval: 1m
     input_series:

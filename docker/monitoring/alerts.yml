@@ -238,13 +238,21 @@ groups:
           description: "{{ $value | printf \"%.0f\" }} pushes returned 503, 504 or 507 in the last 5 minutes. Their metrics are lost unless the client or the load balancer retried successfully."
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgatePushesFail.md'
       - alert: QuorumgatePushesRefused
-        expr: sum by (job, reason) (increase(quorumgate_pushes_refused_total{reason!~"unavailable|unknown|no_space|abandoned"}[15m])) > 0
+        expr: sum by (job, reason) (increase(quorumgate_pushes_refused_total{reason!~"unavailable|unknown|no_space|abandoned|unauthorized"}[15m])) > 0
         for: 5m
         labels: {severity: info}
         annotations:
           summary: Quorumgate is rejecting pushes ({{ $labels.reason }}).
           description: "{{ $value | printf \"%.0f\" }} pushes in the last 15 minutes were malformed, inconsistent, forbidden, above a limit or too slow. Their metrics are missing from Prometheus."
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgatePushesRefused.md'
+      - alert: QuorumgateSenderLockedOut
+        # One push is enough, because a nightly job sends no second one. The nodes do not count a 401 that the client retries with credentials.
+        expr: sum by (job) (increase(quorumgate_pushes_refused_total{reason="unauthorized"}[1h])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: Quorumgate is rejecting pushes with a missing or wrong password.
+          description: "{{ $value | printf \"%.0f\" }} pushes or pings returned 401 in the last hour, and are lost. 'quorumgate job refused' shows their jobs and addresses."
+          runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateSenderLockedOut.md'
       - alert: QuorumgateLimitReached
         # A limit of 0 is always full. The second line is for pushes that do not fit although some room is left.
         expr: |

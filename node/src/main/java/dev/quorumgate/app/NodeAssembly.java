@@ -19,6 +19,7 @@ import dev.quorumgate.app.lifecycle.SystemdNotifier;
 import dev.quorumgate.app.lifecycle.WarmUp;
 import dev.quorumgate.app.logging.Logging;
 import dev.quorumgate.app.wiring.BindCheck;
+import dev.quorumgate.app.wiring.ChallengeSettler;
 import dev.quorumgate.app.wiring.ExitNotice;
 import dev.quorumgate.app.wiring.GuardedReader;
 import dev.quorumgate.app.wiring.HeapFlagsCheck;
@@ -324,7 +325,9 @@ final class NodeAssembly implements Closeable {
                         replication.handshake(),
                         node,
                         admin::reportWhenApplied,
-                        alarms));
+                        alarms,
+                        refusals.challenges()::loginAges));
+        components.register("challenges", ChallengeSettler.start(refusals.challenges(), node, replication.client()));
         AdminEndpoint adminEndpoint = components.register(
                 "admin service",
                 createAdminEndpoint(

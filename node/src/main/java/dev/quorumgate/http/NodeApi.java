@@ -25,6 +25,7 @@ import dev.quorumgate.http.push.DeleteHandler;
 import dev.quorumgate.http.push.MultiPushHandler;
 import dev.quorumgate.http.push.PingHandler;
 import dev.quorumgate.http.push.PushHandler;
+import dev.quorumgate.http.push.UnauthorizedPushes;
 import dev.quorumgate.http.query.ApiV1Routes;
 import dev.quorumgate.http.query.GroupRoutesV2;
 import dev.quorumgate.http.query.JobRoutesV2;
@@ -149,7 +150,7 @@ public final class NodeApi {
 
     private void registerRequestFilters(JavalinConfig config, Cors cors) {
         CsrfCheck csrf = new CsrfCheck(web);
-        AuthHandler auth = new AuthHandler(authenticator, web, limits.bodies());
+        AuthHandler auth = new AuthHandler(authenticator, web, limits.bodies(), new UnauthorizedPushes(node.pushes()));
         config.jetty.modifyServer(
                 server -> server.insertHandler(new PushQueueHandler(limits, auth::authenticateBeforeRouting)));
         if (!web.trustedProxies().isEmpty()) {

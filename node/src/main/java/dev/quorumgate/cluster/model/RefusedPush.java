@@ -50,6 +50,11 @@ public record RefusedPush(
         return key.map(GroupingKey::job).orElse("");
     }
 
+    /** Returns the client's address without the port. */
+    public String sourceHost() {
+        return source.substring(0, Math.max(0, source.lastIndexOf(':')));
+    }
+
     /**
      * Returns whether the push was definitely not stored. After a 503 or 504, it may have been stored anyway, or
      * retried on another node by a load balancer.

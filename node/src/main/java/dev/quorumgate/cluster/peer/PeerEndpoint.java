@@ -16,6 +16,8 @@ import dev.quorumgate.proto.peer.IsMemberReply;
 import dev.quorumgate.proto.peer.IsMemberRequest;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
+import dev.quorumgate.proto.peer.LoginAgesReply;
+import dev.quorumgate.proto.peer.LoginAgesRequest;
 import dev.quorumgate.proto.peer.MarkReply;
 import dev.quorumgate.proto.peer.MarkRequest;
 import dev.quorumgate.proto.peer.PeerServiceGrpc;
@@ -38,6 +40,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -46,6 +49,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** The gRPC service that handles requests from other nodes. */
@@ -60,6 +64,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
     private final PeerRequests requests;
     private final ReportSource reports;
     private final PeerNotifications notifications;
+    private final UnaryOperator<List<Long>> loginAges;
     private final ExecutorService proposeExecutor;
     private final Semaphore digestPermits = new Semaphore(DIGEST_STREAMS_MAX);
 
@@ -70,18 +75,21 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
      * @param requests handles all requests except handshakes and status reports
      * @param reports provides this node's status report
      * @param notifications receives the notifications that other nodes attach to their report requests
+     * @param loginAges maps the fingerprints of pushes to the nanoseconds since they last arrived with credentials
      */
     public PeerEndpoint(
             Supplier<String> clusterId,
             BootstrapHandshake handshake,
             PeerRequests requests,
             ReportSource reports,
-            PeerNotifications notifications) {
+            PeerNotifications notifications,
+            UnaryOperator<List<Long>> loginAges) {
         this.clusterId = clusterId;
         this.handshake = handshake;
         this.requests = requests;
         this.reports = reports;
         this.notifications = notifications;
+        this.loginAges = loginAges;
         AtomicInteger threadCount = new AtomicInteger();
         // Validating a large batch is slow, so it must not run on a network thread.
         this.proposeExecutor = Executors.newFixedThreadPool(PROPOSE_THREADS, task -> {
@@ -192,6 +200,14 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
                     reports.reportWhenApplied(
                             request.getAppliedIndex(), request.getWithRefusedPushes(), remainingTimeout()),
                     (report, failure) -> respond(observer, report == null ? null : report.message(), failure));
+        }
+    }
+
+    @Override
+    public void loginAges(LoginAgesRequest request, StreamObserver<LoginAgesReply> observer) {
+        if (!rejectIfOtherCluster(request.getClusterId(), observer)) {
+            List<Long> ages = loginAges.apply(request.getFingerprintsList());
+            respond(observer, LoginAgesReply.newBuilder().addAllAgeNanos(ages).build(), null);
         }
     }
 

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.push;
 
 import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
@@ -38,7 +39,42 @@ public final class PushMonitor {
         result.refusals().forEach(refused -> recordRefusal(client, refused.refusal()));
     }
 
+    void recordChallenge(Client client, RequestException refusal, long fingerprint) {
+        refusals.challenges().add(fingerprint, toRefusedPush(client, refusal), this::recordUnauthorized);
+    }
+
+    void recordLogin(long fingerprint) {
+        refusals.challenges().recordLogin(fingerprint);
+    }
+
+    /** Anybody can cause a 401, so it stays out of the counts by job, where it would evict others. */
+    private void recordUnauthorized(RefusedPush push) {
+        metrics.recordUnauthorizedPushes(push.count());
+        refusals.add(push);
+        logger.atDebug()
+                .addKeyValue("request", push.request())
+                .addKeyValue("source", push.source())
+                .addKeyValue("err", push.reason())
+                .log("rejected a push");
+    }
+
+    private RefusedPush toRefusedPush(Client client, RequestException refusal) {
+        return new RefusedPush(
+                Instant.now(),
+                nodeName,
+                client.remoteAddress(),
+                client.request().method() + " " + client.request().path(),
+                refusal.groupingKey(),
+                refusal.status(),
+                refusal.explanation(),
+                1);
+    }
+
     void recordRefusal(Client client, RequestException refusal) {
+        if (refusal.reason() == RefusalReason.UNAUTHORIZED) {
+            recordUnauthorized(toRefusedPush(client, refusal));
+            return;
+        }
         RequestLine request = client.request();
         String reason = refusal.message();
         int status = refusal.reason().status();
@@ -51,15 +87,7 @@ public final class PushMonitor {
         if (key.isPresent() && status < 500) { // an outage is not the job's error
             refusals.countsByJob().record(key.get().job(), reason);
         }
-        refusals.add(new RefusedPush(
-                Instant.now(),
-                nodeName,
-                client.remoteAddress(),
-                request.method() + " " + request.path(),
-                key,
-                status,
-                cause,
-                1));
+        refusals.add(toRefusedPush(client, refusal));
         // Use the Pushgateway's wording, because operators search their logs for it.
         boolean isFromStateMachine = refusal.reason().isFromStateMachine();
         logger.atLevel(isFromStateMachine ? Level.ERROR : Level.DEBUG)

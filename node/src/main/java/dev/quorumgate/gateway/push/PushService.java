@@ -96,6 +96,16 @@ public final class PushService {
         return refusal;
     }
 
+    /** Like {@link #recordRefusal}, unless some member soon calls {@link #recordLogin} with the same fingerprint. */
+    public void recordChallenge(Client client, RequestException refusal, long fingerprint) {
+        refusals.recordChallenge(client, refusal, fingerprint);
+    }
+
+    /** Records that a push has arrived with credentials, which need not be valid. */
+    public void recordLogin(long fingerprint) {
+        refusals.recordLogin(fingerprint);
+    }
+
     /**
      * Stores a ping. If only the body cannot be read, the run is still recorded, and the result is the body's
      * rejection.

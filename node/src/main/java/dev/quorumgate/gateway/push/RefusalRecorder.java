@@ -91,6 +91,14 @@ final class RefusalRecorder {
         monitor.ifPresent(pushMonitor -> pushMonitor.recordRefusal(client, refusal));
     }
 
+    void recordChallenge(Client client, RequestException refusal, long fingerprint) {
+        monitor.ifPresent(pushMonitor -> pushMonitor.recordChallenge(client, refusal, fingerprint));
+    }
+
+    void recordLogin(long fingerprint) {
+        monitor.ifPresent(pushMonitor -> pushMonitor.recordLogin(fingerprint));
+    }
+
     /** Records the outcome of a whole OTLP export, after {@link #recordResource} has handled each resource. */
     CompletableFuture<ExportResult> recordExport(Client client, CompletableFuture<ExportResult> export) {
         return export.whenComplete((result, failure) -> {

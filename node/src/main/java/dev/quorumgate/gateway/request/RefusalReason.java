@@ -12,6 +12,8 @@ public enum RefusalReason {
     TOO_LARGE(413, "limit"),
     /** The body arrived too slowly. */
     TIMEOUT(408, "timeout"),
+    /** The password is missing or wrong. */
+    UNAUTHORIZED(401, "unauthorized"),
     FORBIDDEN(403, "forbidden"),
     NOT_FOUND(404, "malformed"),
     /** The number of matching groups differs from the number that a deletion expects. */

@@ -314,6 +314,10 @@ public final class NodeMetrics {
         refusals.record(reason, path, idempotencyKey);
     }
 
+    public void recordUnauthorizedPushes(long count) {
+        refusals.recordUnauthorized(count);
+    }
+
     public void recordFailedLogin() {
         failedLogins.inc();
     }

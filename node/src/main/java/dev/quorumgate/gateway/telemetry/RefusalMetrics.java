@@ -52,6 +52,10 @@ final class RefusalMetrics {
         }
     }
 
+    void recordUnauthorized(long count) {
+        refused.labelValues(RefusalReason.UNAUTHORIZED.metricLabel()).inc(count);
+    }
+
     private synchronized boolean trackAndDetectRetry(String path, String idempotencyKey) {
         boolean isNew = unavailablePushes.add(Hash64.mix(Hash64.of(path), Hash64.of(idempotencyKey)));
         if (unavailablePushes.size() > TRACKED_PUSHES_MAX) {

@@ -1,6 +1,7 @@
 package dev.quorumgate.http.auth;
 
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.http.push.UnauthorizedPushes;
 import dev.quorumgate.http.server.ErrorResponses;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Requests;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
 
@@ -27,10 +29,16 @@ public final class AuthHandler implements Handler {
     private final Set<String> healthPaths;
     private final boolean isHealthPublic;
     private final RequestBodies bodies;
+    private final UnauthorizedPushes unauthorizedPushes;
 
-    private record EarlyDecision(CompletableFuture<RequestAuthenticator.Decision> decision) {}
+    private record EarlyDecision(Request request, CompletableFuture<RequestAuthenticator.Decision> decision) {}
 
-    public AuthHandler(RequestAuthenticator authenticator, NodeConfig.Web web, RequestBodies bodies) {
+    public AuthHandler(
+            RequestAuthenticator authenticator,
+            NodeConfig.Web web,
+            RequestBodies bodies,
+            UnauthorizedPushes unauthorizedPushes) {
+        this.unauthorizedPushes = unauthorizedPushes;
         this.authenticator = authenticator;
         this.bodies = bodies;
         this.healthPaths = Set.of(
@@ -44,7 +52,10 @@ public final class AuthHandler implements Handler {
      */
     public CompletableFuture<Boolean> authenticateBeforeRouting(Request request) {
         CompletableFuture<RequestAuthenticator.Decision> decision = authenticate(request);
-        request.setAttribute(EARLY_DECISION_ATTRIBUTE, new EarlyDecision(decision));
+        request.setAttribute(EARLY_DECISION_ATTRIBUTE, new EarlyDecision(request, decision));
+        if (BasicCredentials.hasScheme(request.getHeaders().get(HttpHeader.AUTHORIZATION))) {
+            unauthorizedPushes.recordLogin(request);
+        }
         return decision.thenApply(result -> result.denial().isEmpty());
     }
 
@@ -109,13 +120,26 @@ public final class AuthHandler implements Handler {
      * Sends the error response and skips all remaining handlers, so the request is not counted in its route's metrics.
      */
     private void reject(Context ctx, RequestAuthenticator.Denial denial) {
-        if (denial == RequestAuthenticator.Denial.NO_PASSWORD) {
+        if (denial.status() == HttpStatus.UNAUTHORIZED_401) {
             ctx.header(Header.WWW_AUTHENTICATE, "Basic");
+            recordIfPush(ctx, denial);
         } else if (denial == RequestAuthenticator.Denial.TOO_MANY_PASSWORDS) {
             ctx.header(Header.RETRY_AFTER, "1");
         }
         ctx.skipRemainingHandlers();
         ErrorResponses.sendPlain(ctx, denial.status(), denial.message());
         bodies.discardIfRejected(ctx);
+    }
+
+    private void recordIfPush(Context ctx, RequestAuthenticator.Denial denial) {
+        // Every push is authenticated before routing.
+        if (Requests.originalRequest(ctx).getAttribute(EARLY_DECISION_ATTRIBUTE) instanceof EarlyDecision early) {
+            String reason = denial.listedReason().orElseThrow();
+            if (denial == RequestAuthenticator.Denial.WRONG_PASSWORD) {
+                unauthorizedPushes.recordWrongPassword(early.request, ctx, reason);
+            } else {
+                unauthorizedPushes.recordChallenge(early.request, ctx, reason);
+            }
+        }
     }
 }

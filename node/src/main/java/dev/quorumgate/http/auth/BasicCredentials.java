@@ -26,7 +26,7 @@ final class BasicCredentials {
      * other than Basic.
      */
     static Optional<BasicCredentials> parse(@Nullable String authorization) {
-        if (authorization == null || !authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+        if (authorization == null || !hasScheme(authorization)) {
             return Optional.empty();
         }
         byte[] decoded;
@@ -43,6 +43,11 @@ final class BasicCredentials {
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns whether an {@code Authorization} header has the Basic scheme, even if the rest is malformed. */
+    static boolean hasScheme(@Nullable String authorization) {
+        return authorization != null && authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
     }
 
     String user() {

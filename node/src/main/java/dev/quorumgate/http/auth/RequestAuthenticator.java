@@ -31,6 +31,7 @@ public final class RequestAuthenticator implements AutoCloseable {
     public enum Denial {
         RATE_LIMIT(429, "Too Many Requests"),
         NO_PASSWORD(401, "Unauthorized"),
+        WRONG_PASSWORD(401, "Unauthorized"),
         TOO_MANY_PASSWORDS(503, "too many passwords are being checked; try again soon"),
         LOCKED(503, WebConfigFile.LOCK_REASON);
 
@@ -48,6 +49,15 @@ public final class RequestAuthenticator implements AutoCloseable {
 
         public String message() {
             return message;
+        }
+
+        /** Returns the reason to show among the refused pushes, or empty if this denial is not listed. */
+        public Optional<String> listedReason() {
+            return switch (this) {
+                case NO_PASSWORD -> Optional.of("the client sent no basic auth credentials");
+                case WRONG_PASSWORD -> Optional.of("the user name or password is wrong");
+                case RATE_LIMIT, TOO_MANY_PASSWORDS, LOCKED -> Optional.empty();
+            };
         }
     }
 
@@ -108,9 +118,10 @@ public final class RequestAuthenticator implements AutoCloseable {
             return CompletableFuture.completedFuture(Decision.admit(
                     verified.map(each -> List.copyOf(CertificateNames.of(each))).orElse(List.of())));
         }
+        Denial denial = BasicCredentials.hasScheme(authorization) ? Denial.WRONG_PASSWORD : Denial.NO_PASSWORD;
         return BasicCredentials.parse(authorization)
                 .map(credentials -> checkPassword(current.config(), credentials, address.get()))
-                .orElseGet(() -> CompletableFuture.completedFuture(denyUnauthorized(address.get())));
+                .orElseGet(() -> CompletableFuture.completedFuture(denyUnauthorized(denial, address.get())));
     }
 
     private CompletableFuture<Decision> checkPassword(WebConfig config, BasicCredentials credentials, String address) {
@@ -120,14 +131,14 @@ public final class RequestAuthenticator implements AutoCloseable {
             }
             failedLogins.record(Optional.of(credentials.user()).filter(config.passwords()::containsKey), address);
             return result == PasswordVerifier.Result.WRONG
-                    ? denyUnauthorized(address)
+                    ? denyUnauthorized(Denial.WRONG_PASSWORD, address)
                     : Decision.deny(Denial.TOO_MANY_PASSWORDS);
         });
     }
 
-    private static Decision denyUnauthorized(String address) {
+    private static Decision denyUnauthorized(Denial denial, String address) {
         logger.debug("missing or wrong password from {}", address);
-        return Decision.deny(Denial.NO_PASSWORD);
+        return Decision.deny(denial);
     }
 
     @Override

@@ -105,12 +105,7 @@ final class ExportCallHandler implements ServerCallHandler<InputStream, ExportMe
             String idempotencyKey,
             ServerCall<?, ?> call,
             QueuedRequest ticket) {
-        decision.denial().ifPresent(denial -> {
-            Status status =
-                    denial == RequestAuthenticator.Denial.NO_PASSWORD ? Status.UNAUTHENTICATED : Status.UNAVAILABLE;
-            throw status.withDescription(denial.message()).asRuntimeException();
-        });
-        return new Client(
+        Client client = new Client(
                 false,
                 decision.userNames(),
                 Actor.of(decision.userNames(), source.getAddress().getHostAddress() + ":" + source.getPort()),
@@ -119,6 +114,17 @@ final class ExportCallHandler implements ServerCallHandler<InputStream, ExportMe
                 ticket::waitTimes,
                 call::isCancelled,
                 executor);
+        decision.denial().ifPresent(denial -> {
+            // gRPC has no challenge, so a client without credentials does not retry with them.
+            denial.listedReason()
+                    .ifPresent(reason -> receiver.service()
+                            .recordRefusal(client, new RequestException(RefusalReason.UNAUTHORIZED, reason)));
+            Status status = denial.status() == RefusalReason.UNAUTHORIZED.status()
+                    ? Status.UNAUTHENTICATED
+                    : Status.UNAVAILABLE;
+            throw status.withDescription(denial.message()).asRuntimeException();
+        });
+        return client;
     }
 
     private InetSocketAddress resolveClientAddress(ServerCall<?, ?> call, Metadata headers) {

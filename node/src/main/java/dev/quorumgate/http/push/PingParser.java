@@ -25,7 +25,7 @@ import java.util.regex.Pattern;
  * warning.
  */
 final class PingParser {
-    private static final String BASE = "/ping";
+    static final String BASE = "/ping";
     private static final int HOST_LENGTH_MAX = 100;
     private static final String PATH_SYNTAX_ADVICE =
             "a path is /ping/job/JOB, then /NAME/VALUE for each label, and then /start, /fail, /log or an exit code";

@@ -98,7 +98,8 @@ class InitialBootstrapTest {
 
                         @Override
                         public void onForeignClusterRequest(String clusterId, String peerId) {}
-                    });
+                    },
+                    fingerprints -> fingerprints);
             server = RpcServer.start(
                     address, Optional.empty(), LocalCallers.EVERYONE, 1 << 20, List.of(endpoint.bindService()));
             RpcChannels channels = new RpcChannels(Optional.empty());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.model.RefusedPush;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,18 @@ class RefusalLogTest {
         IntStream.range(0, 1000).forEach(i -> recordRefusal("job" + i, 0, 503));
 
         assertThat(log.entries()).hasSize(200).extracting(RefusedPush::job).contains("rare", "job999");
+    }
+
+    @Test
+    void unauthorizedPushesHaveTheirOwnQuota() {
+        IntStream.range(0, 200).forEach(i -> recordRefusal("job" + i, 0, 503));
+        List<RefusedPush> others = log.entries();
+
+        IntStream.range(0, 1000).forEach(i -> recordRefusal("job0", i, 401));
+        assertThat(log.entries()).hasSize(210).containsAll(others);
+
+        IntStream.range(0, 1000).forEach(i -> recordRefusal("job" + i, 0, 401));
+        assertThat(log.entries()).hasSize(250).containsAll(others);
     }
 
     @Test

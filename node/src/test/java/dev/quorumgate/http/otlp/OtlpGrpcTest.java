@@ -242,6 +242,11 @@ class OtlpGrpcTest {
         assertThatThrownBy(() -> stub.export(ROWS)).hasMessageStartingWith("UNAUTHENTICATED");
         assertThatThrownBy(() -> withBasicAuth("alice:wrong", stub).export(ROWS))
                 .hasMessageStartingWith("UNAUTHENTICATED");
+        assertThat(server.refusals.entries()).singleElement().satisfies(push -> {
+            assertThat(push.status()).isEqualTo(401);
+            assertThat(push.count()).isEqualTo(2);
+            assertThat(push.request()).startsWith("gRPC ");
+        });
         assertThatThrownBy(() -> withBasicAuth("alice:secret", stub)
                         .export(request(resource("service.name=other", gauge("g", 1)))))
                 .hasMessageStartingWith("PERMISSION_DENIED");

@@ -147,6 +147,7 @@ class PushResponsesTest {
                         "quorumgate_pushes_refused_total{reason=\"limit\"} 0",
                         "quorumgate_pushes_refused_total{reason=\"timeout\"} 0",
                         "quorumgate_pushes_refused_total{reason=\"unknown\"} 0",
+                        "quorumgate_pushes_refused_total{reason=\"unauthorized\"} 0",
                         "quorumgate_pushes_refused_total{reason=\"forbidden\"} 0",
                         "quorumgate_pushes_refused_total{reason=\"abandoned\"} 0",
                         "quorumgate_pushes_refused_total{reason=\"no_space\"} 0"));

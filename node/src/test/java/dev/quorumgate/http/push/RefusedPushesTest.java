@@ -104,6 +104,7 @@ class RefusedPushesTest {
                         "quorumgate_pushes_refused_total{reason=\"inconsistent\"} 1",
                         "quorumgate_pushes_refused_total{reason=\"unavailable\"} 1",
                         "quorumgate_pushes_refused_total{reason=\"unknown\"} 1",
+                        "quorumgate_pushes_refused_total{reason=\"unauthorized\"} 0",
                         "quorumgate_pushes_refused_total{reason=\"forbidden\"} 0",
                         "quorumgate_pushes_refused_total{reason=\"abandoned\"} 0",
                         "quorumgate_pushes_refused_total{reason=\"no_space\"} 1",

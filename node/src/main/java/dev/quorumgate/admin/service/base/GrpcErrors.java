@@ -115,7 +115,7 @@ public final class GrpcErrors {
         String message = refusal.replicationFailure().map(Exception::getMessage).orElse(refusal.explanation());
         return switch (refusal.reason()) {
             case MALFORMED, UNSUPPORTED_TYPE, PUSH_LIMIT, TOO_LARGE -> invalidArgument(message);
-            case FORBIDDEN -> buildError(Code.PERMISSION_DENIED, message, null);
+            case UNAUTHORIZED, FORBIDDEN -> buildError(Code.PERMISSION_DENIED, message, null);
             case NOT_FOUND -> notFound(message);
             case UNEXPECTED_COUNT ->
                 toGrpcError(new UnsafeOperationException(

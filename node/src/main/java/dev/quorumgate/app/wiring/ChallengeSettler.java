@@ -1,0 +1,44 @@
+package dev.quorumgate.app.wiring;
+
+import dev.quorumgate.cluster.peer.PeerClient;
+import dev.quorumgate.cluster.raft.RaftNode;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
+import dev.quorumgate.gateway.telemetry.Challenges;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Settles this node's open {@link Challenges} with the other members. Sends nothing while none is open. */
+public final class ChallengeSettler {
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    private ChallengeSettler() {}
+
+    public static SingleThreadExecutor start(Challenges challenges, RaftNode node, PeerClient client) {
+        SingleThreadExecutor thread = new SingleThreadExecutor("challenges");
+        thread.schedulePeriodically(
+                Challenges.PERIOD_MILLIS,
+                () -> challenges.settle(fingerprints -> askMembers(node, client, fingerprints)));
+        return thread;
+    }
+
+    private static List<List<Long>> askMembers(RaftNode node, PeerClient client, List<Long> fingerprints) {
+        List<CompletableFuture<List<Long>>> replies = node.configuration().allMembers().stream()
+                .filter(member -> !member.id().equals(node.id()))
+                .map(member -> client.fetchLoginAges(member, fingerprints, TIMEOUT)
+                        .exceptionally(failure -> assumeAges(failure, fingerprints.size())))
+                .toList();
+        return replies.stream().map(CompletableFuture::join).toList();
+    }
+
+    /**
+     * A member that is down must not hide locked-out senders. But during a rolling upgrade, a member of the previous
+     * release receives retries and cannot tell.
+     */
+    private static List<Long> assumeAges(Throwable failure, int count) {
+        boolean isOlder = Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
+        return Collections.nCopies(count, isOlder ? 0L : Long.MAX_VALUE);
+    }
+}
