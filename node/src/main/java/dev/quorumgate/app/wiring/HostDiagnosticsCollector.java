@@ -87,6 +87,8 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
                 clientAuth.requestsCertificate(),
                 web.verifiesClients(),
                 clientAuth.requestsCertificate() && !clientAuth.requiresCertificate(),
+                clientAuth.requestsCertificate()
+                        && web.tls().orElseThrow().clientAllowedNames().isEmpty(),
                 web.isLocked());
     }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
  * The parts of a node's web configuration that determine how HTTP clients are identified.
  *
  * @param users the basic auth user names, sorted
+ * @param allowsAnyName true if the node asks for client certificates, but does not restrict their names
  * @param isLocked true while the node rejects all requests, because it cannot apply its changed web configuration
  */
 public record AuthenticationConfig(
@@ -15,17 +16,10 @@ public record AuthenticationConfig(
         boolean asksForCertificates,
         boolean verifiesCertificates,
         boolean isCertificateOptional,
+        boolean allowsAnyName,
         boolean isLocked) {
     public AuthenticationConfig {
         users = users.stream().sorted().toList();
-    }
-
-    public AuthenticationConfig(
-            List<String> users,
-            boolean asksForCertificates,
-            boolean verifiesCertificates,
-            boolean isCertificateOptional) {
-        this(users, asksForCertificates, verifiesCertificates, isCertificateOptional, false);
     }
 
     public static AuthenticationConfig fromProto(DiagnoseReply.Logins message) {
@@ -34,6 +28,7 @@ public record AuthenticationConfig(
                 message.getAsksForCertificates(),
                 message.getVerifiesCertificates(),
                 message.getCertificateIsOptional(),
+                message.getAllowsAnyName(),
                 message.getLocked());
     }
 
@@ -43,6 +38,7 @@ public record AuthenticationConfig(
                 .setAsksForCertificates(asksForCertificates)
                 .setVerifiesCertificates(verifiesCertificates)
                 .setCertificateIsOptional(isCertificateOptional)
+                .setAllowsAnyName(allowsAnyName)
                 .setLocked(isLocked)
                 .build();
     }
@@ -63,8 +59,11 @@ public record AuthenticationConfig(
         if (!verifiesCertificates && other.verifiesCertificates) {
             return Optional.of("verifying client certificates");
         }
-        return Optional.of("requiring client certificates")
-                .filter(any -> !requiresCertificates() && other.requiresCertificates());
+        if (!requiresCertificates() && other.requiresCertificates()) {
+            return Optional.of("requiring client certificates");
+        }
+        return Optional.of("client_allowed_sans")
+                .filter(any -> allowsAnyName && other.asksForCertificates && !other.allowsAnyName);
     }
 
     private boolean requiresCertificates() {

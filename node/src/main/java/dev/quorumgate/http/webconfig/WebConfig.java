@@ -120,8 +120,11 @@ public record WebConfig(
         return new WebConfig(other, http2, headers, rateLimit, passwords, warnings, isLocked);
     }
 
-    /** Returns a locked copy, unless passwords keep unknown clients out anyway. */
-    WebConfig lockUnlessPasswords() {
-        return new WebConfig(tls, http2, headers, rateLimit, passwords, warnings, passwords.isEmpty());
+    /** Returns a locked copy, unless passwords or client certificates keep unknown clients out anyway. */
+    WebConfig lockIfOpen() {
+        boolean isOpen = passwords.isEmpty()
+                && tls.filter(each -> each.clientAuth() == ClientAuth.REQUIRE_AND_VERIFY)
+                        .isEmpty();
+        return new WebConfig(tls, http2, headers, rateLimit, passwords, warnings, isOpen);
     }
 }

@@ -10,7 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class AccessUserCheckTest {
-    private static final AuthenticationConfig NO_AUTH = new AuthenticationConfig(List.of(), false, false, false);
+    private static final AuthenticationConfig NO_AUTH =
+            new AuthenticationConfig(List.of(), false, false, false, false, false);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -74,7 +75,12 @@ class AccessUserCheckTest {
 
     private static AuthenticationConfig authConfig(@Nullable String basicAuthUsers, String certificates) {
         return new AuthenticationConfig(
-                splitWords(basicAuthUsers), !certificates.equals("none"), certificates.equals("verified"), false);
+                splitWords(basicAuthUsers),
+                !certificates.equals("none"),
+                certificates.equals("verified"),
+                false,
+                false,
+                false);
     }
 
     private static List<String> splitWords(@Nullable String text) {

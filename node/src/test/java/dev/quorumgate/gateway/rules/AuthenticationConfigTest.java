@@ -18,6 +18,8 @@ class AuthenticationConfigTest {
         "unverified, verified, verifying client certificates",
         "verified optional, verified, requiring client certificates",
         "verified, verified optional, ''",
+        "verified, verified named, client_allowed_sans",
+        "verified named, verified, ''",
         "none, unverified, requiring client certificates",
         "none, unverified optional, ''"
     })
@@ -30,7 +32,9 @@ class AuthenticationConfigTest {
                 kind.equals("passwords") ? List.of("etl") : List.of(),
                 kind.contains("verified"),
                 kind.startsWith("verified"),
-                kind.endsWith("optional"));
+                kind.endsWith("optional"),
+                kind.contains("verified") && !kind.endsWith("named"),
+                false);
         return AuthenticationConfig.fromProto(config.toProto());
     }
 }

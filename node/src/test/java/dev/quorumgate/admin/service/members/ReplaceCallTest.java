@@ -112,7 +112,8 @@ class ReplaceCallTest {
                 membership,
                 new JoiningNodeFinder(membership, joinCommand, node -> ""),
                 new OpennessCheck(
-                        cluster, (node, deadline) -> new AuthenticationConfig(List.of(), false, false, false)));
+                        cluster,
+                        (node, deadline) -> new AuthenticationConfig(List.of(), false, false, false, false, false)));
         Context.current().withDeadlineAfter(1, TimeUnit.HOURS, scheduler).call(() -> {
             call.replace(request, CallDeadline.ofCurrentCall(), new FlowControlledStream<>(responses));
             return null;
