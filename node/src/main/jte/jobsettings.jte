@@ -21,7 +21,7 @@
 </dl>
 @if(subject.check().pingSettings().isPresent())
 !{var stated = subject.check().pingSettings().get();}
-<p class="note" data-key="description">A ping from <code>${stated.source()}</code> set <code>${String.join(", ", RuleKey.describe(stated.settings()))}</code>, @template.time(frame = frame, time = DisplayFormat.toInstant(stated.sinceNanos())). Rules take precedence. A ping with <code>schedule=none${stated.settings().runLabels().isPresent() ? "&run_labels=none" : ""}</code> removes these settings.</p>
+<p class="note" data-key="description">A ping@if(!stated.source().isEmpty()) from <code>${stated.source()}</code>@endif set <code>${String.join(", ", RuleKey.describe(stated.settings()))}</code>, @template.time(frame = frame, time = DisplayFormat.toInstant(stated.sinceNanos())). Rules take precedence. A ping with <code>schedule=none${stated.settings().runLabels().isPresent() ? "&run_labels=none" : ""}</code> removes these settings.</p>
 @endif
 <h2>Report a run</h2>
 @if(ping.isPresent())

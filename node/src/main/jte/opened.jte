@@ -12,7 +12,7 @@
 <div class="notice warning"><strong>This group is overdue.</strong> A run was expected @template.time(frame = frame, time = group.missedRun().get()).</div>
 @endif
 @if(group.otherHost().isPresent())
-<div class="notice warning"><strong>Two hosts keep overwriting this group:</strong> <span class="mono">${group.lastSource()}</span> and <span class="mono">${group.otherHost().get()}</span>. Each PUT overwrites the other's metrics. Add a grouping label such as <code>instance</code>.</div>
+<div class="notice warning">@if(group.lastSource().isEmpty())<strong>Two hosts keep overwriting this group.</strong>@else<strong>Two hosts keep overwriting this group:</strong> <span class="mono">${group.lastSource()}</span> and <span class="mono">${group.otherHost().get()}</span>.@endif Each PUT overwrites the other's metrics. Add a grouping label such as <code>instance</code>.</div>
 @endif
 <dl class="facts">
 <div><dt>Last push</dt><dd>@if(group.row().pushTime().isPresent())@template.time(frame = frame, time = group.row().pushTime().get())@else never@endif</dd></div>

@@ -23,7 +23,7 @@
 <tr data-key="${RefusedPushesPage.rowId(push)}">
 <th scope="row" class="what">@if(push.key().isPresent())@template.labels(labels = RefusedPushesPage.visibleLabels(push), most = GroupsPage.VALUE_LENGTH_MAX, search = page.search(), list = "refused")@else<code>${push.request()}</code>@endif<pre class="reason">${TypeConflictMessage.simplify(push.reason())}</pre></th>
 <td>@template.time(frame = frame, time = push.time())</td>
-<td data-label="From">${push.source()}</td>
+<td data-label="From">@if(push.source().isEmpty())<span class="muted">hidden</span>@else${push.source()}@endif</td>
 <td data-label="Node">${push.node()}</td>
 <td data-label="Status" class="n">${push.status()}</td>
 <td data-label="Count" class="n">${DisplayFormat.formatCount(push.count())}</td>

@@ -24,5 +24,5 @@
 </tbody>
 </table>
 @endif
-<p class="note">Each setting of a group comes from the first matching rule that sets it, and the limits of all matching rules apply. @if(!page.isComplete())This page shows only the rules for your groups. @endif@if(page.file().isPresent())The rules come from the file <code>${page.file().get()}</code> on the members.@else<code>quorumgate rules edit</code> changes the rules.@endif <a href="docs?page=docs/rules.md">More about rules</a></p>
+<p class="note">Each setting of a group comes from the first matching rule that sets it, and the limits of all matching rules apply. @if(!page.isComplete())This page shows only the rules for your groups, and hides the names and usage in a rule that may also match other groups. @endif@if(page.file().isPresent())The rules come from the file <code>${page.file().get()}</code> on the members.@else<code>quorumgate rules edit</code> changes the rules.@endif <a href="docs?page=docs/rules.md">More about rules</a></p>
 `)

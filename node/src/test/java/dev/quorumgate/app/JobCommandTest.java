@@ -42,6 +42,7 @@ class JobCommandTest {
         scene.backdate("2M").get("/ping/job/backup/db/flaky/start");
         server.get("/ping/job/backup/db/broken/start");
         scene.backdate("1M").post("/ping/job/backup/db/broken/3?host=web-1", "disk <full> ä");
+        server.grantAdminToEveryone();
     }
 
     @Test

@@ -114,7 +114,9 @@ public final class TestServer implements AutoCloseable {
     public final ReadMemoryBudget readMemory = new ReadMemoryBudget(new HeapBudgets(64 << 20));
 
     private TestServer(Builder builder) throws IOException {
-        readiness.markReady();
+        if (!builder.isStarting) {
+            readiness.markReady();
+        }
         BuildInfo build = new BuildInfo("test");
         metrics = new NodeMetrics(build, builder.instance);
         metrics.registerJobMetrics(() -> JobProblems.of(log.latestView(), Instant.now()));
@@ -255,6 +257,7 @@ public final class TestServer implements AutoCloseable {
         private boolean checked = true;
         private boolean utf8Names;
         private boolean lifecycle;
+        private boolean isStarting;
         private boolean adminApi;
         private NodeConfig.Limits limits = NodeConfig.Limits.UNLIMITED;
         private Duration maxStaleness = Duration.ZERO;
@@ -288,6 +291,12 @@ public final class TestServer implements AutoCloseable {
 
         public Builder enableUtf8Names() {
             utf8Names = true;
+            return this;
+        }
+
+        /** Simulates a node that has not yet caught up with its cluster. */
+        public Builder starting() {
+            isStarting = true;
             return this;
         }
 
@@ -505,6 +514,11 @@ public final class TestServer implements AutoCloseable {
         stop();
         webConfig.close();
         log.close();
+    }
+
+    /** Replaces the rules, so that anonymous clients can read output, rejected lines and addresses. */
+    public TestServer grantAdminToEveryone() {
+        return applyRules("access: [{user: '*', may: admin}]");
     }
 
     public TestServer applyRules(String yaml) {

@@ -42,6 +42,7 @@ class RealSendersTest {
             rules:
               - {match: '{job="export"}', failed_when: 'export_success == 0'}
               - {match: '{job="silent"}', schedule: '* * * * *', grace: 1s}
+            access: [{user: '*', may: admin}]
             """;
     private static final String CRONTAB = """
             * * * * * root false; curl -fsS %1$s/ping/job/backup/$?

@@ -115,6 +115,7 @@ public final class SampleJobs {
                   - {match: '{job="db-dump"}', schedule: '%d %d * * *', expire_after: 7d}
                   - {match: '{job="sync-prices"}', failed_when: 'sync_success == 0'}
                   - {match: '{job="updates"}', each_group: true, max_groups: 20}
+                access: [{user: '*', may: admin}]
                 """.formatted(
                         night.getMinute(), night.getHour()))));
         for (int days = HOURS / 24 - 1; days >= 0; days--) {

@@ -27,6 +27,7 @@ class JobPagesTest {
     void navigatesFromFailingJobToGroupsRefusedPushesAndDocs(TestRun run) throws Exception {
         TestCluster cluster =
                 SampleJobs.start(run, run.cluster().flags("--web.prometheus-url=https://prometheus.example"), 0);
+        cluster.cli().applyRules("access: [{user: '*', may: admin}]");
         cluster.node("n2").gateway().push("/job/backup/instance/db-2", "backup_bytes 1,5\n");
         cluster.node("n3").gateway().push("/job/typo", "rows many\n");
         Browser browser = openPage(run, cluster.node("n1").gateway(), "/");
@@ -150,7 +151,9 @@ class JobPagesTest {
 
     @Test
     void showsFullJobNameAndTailOfRunOutput(TestRun run) throws Exception {
-        Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
+        TestCluster cluster = run.cluster().nodes(1).start();
+        cluster.cli().applyRules("access: [{user: '*', may: admin}]");
+        Gateway gateway = cluster.leader().gateway();
         gateway.send(
                 "POST",
                 "/ping/job/warehouse-nightly-export-customer-orders/team/data/1",

@@ -209,7 +209,7 @@ final class GroupCalls {
     }
 
     private static GroupSummary toDetailedSummary(StateView view, Group group) {
-        GroupRules rules = GroupRules.of(view, group);
+        GroupRules rules = GroupRules.of(view, group, Permissions.ALL);
         return toSummary(group).toBuilder()
                 .addAllRules(rules.appliedRules().stream().map(Object::toString).toList())
                 .setExpiryNanos(rules.expiry()

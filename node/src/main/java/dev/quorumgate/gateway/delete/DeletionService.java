@@ -6,6 +6,7 @@ import dev.quorumgate.gateway.query.TrashQuery;
 import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
@@ -40,6 +41,7 @@ import java.util.stream.Stream;
  */
 public final class DeletionService {
     private static final String DELETE_SERIES = "delete-series";
+    private static final String UNREADABLE = "this message is hidden, because you may not read all selected groups";
 
     private final CommandAppender appender;
     private final PushPolicy rules;
@@ -253,7 +255,8 @@ public final class DeletionService {
             if (outcome instanceof Outcome.SeriesChanged deleted) {
                 return deleted;
             }
-            throw RequestException.of(Outcome.Rejected.from(outcome).orElseThrow());
+            throw RequestException.of(Outcome.Rejected.from(outcome).orElseThrow())
+                    .redact(new Redactor(permissions));
         });
     }
 
@@ -279,6 +282,16 @@ public final class DeletionService {
 
     public CompletableFuture<TrashRestore> restore(Client client, StateView view, TrashQuery query) {
         TrashQuery.Result matches = findInTrash(DeletionGuards.filterDeletable(client, view, "restore"), query);
-        return TrashRestore.run(matches, rules, command -> appender.append(client, command));
+        Permissions permissions = client.permissions(view);
+        // The messages name groups and metrics of the selection, which a client may restore without being able to read.
+        boolean isReadable = permissions.isAllowedForAll(Permission.SCRAPE)
+                || Stream.concat(
+                                matches.groupKeys().stream(),
+                                matches.seriesDeletions().stream().map(TrashQuery.SeriesDeletion::group))
+                        .allMatch(key -> permissions.isAllowed(Permission.SCRAPE, key));
+        Redactor redactor = new Redactor(permissions);
+        return TrashRestore.run(matches, rules, command -> appender.append(client, command))
+                .thenApply(result -> result.withMessages(
+                        message -> isReadable || message.isEmpty() ? redactor.redactResponse(message) : UNREADABLE));
     }
 }

@@ -8,6 +8,7 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushPolicy;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * The result of restoring the groups and series that a {@link TrashQuery} matched.
@@ -43,6 +44,18 @@ public record TrashRestore(
                     append.apply(command).thenApply(outcome -> partial.withSeriesOutcome(deletion, outcome)));
         }
         return result;
+    }
+
+    /** Returns a copy with the function applied to both reasons and the warning. */
+    TrashRestore withMessages(UnaryOperator<String> change) {
+        return new TrashRestore(
+                new Outcome.Restored(groups.groups(), groups.skipped(), change.apply(groups.reason())),
+                groupsSuperseded,
+                series,
+                seriesSkipped,
+                change.apply(seriesSkipReason),
+                seriesSuperseded,
+                change.apply(warning));
     }
 
     private static TrashRestore fromGroupOutcome(Outcome outcome, TrashQuery.Result matches) {

@@ -142,12 +142,16 @@ final class CheckRuns {
         return check.policy();
     }
 
-    /** Returns the run results of all the check's groups, oldest first. */
+    /**
+     * Returns the run results of all the check's groups, oldest first. Every failure that a client is shown comes from
+     * here, so this is where failures are redacted.
+     */
     List<RunResult> results() {
         if (results == null) {
             List<RunResult> allResults = new ArrayList<>();
             check.groups().forEach(each -> allResults.addAll(each.collectResults(nowNanos)));
             allResults.addAll(timeDependentResults);
+            allResults.replaceAll(result -> result.redact(job.redactor()));
             allResults.sort(RunResult.OLDEST_FIRST);
             results = allResults;
         }

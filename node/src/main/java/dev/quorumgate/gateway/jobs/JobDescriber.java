@@ -6,7 +6,6 @@ import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Warning;
-import dev.quorumgate.state.runs.RunHistory;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -163,7 +162,14 @@ record JobDescriber(
     }
 
     private Optional<Job.DeclaredSettings> visiblePingSettings(CheckRuns check) {
-        return check.check().pingSettings().filter(settings -> isVisible.test(settings.key()));
+        return check.check()
+                .pingSettings()
+                .filter(settings -> isVisible.test(settings.key()))
+                .map(settings -> new Job.DeclaredSettings(
+                        settings.settings(),
+                        settings.key(),
+                        evaluation.snapshot().redactor().redactAddress(settings.key(), settings.source()),
+                        settings.sinceNanos()));
     }
 
     private Optional<Job.Expectation> toExpectation(ExpectedRun expected) {
@@ -298,18 +304,22 @@ record JobDescriber(
     }
 
     /** Returns the latest warning of each kind. */
-    private List<RunHistory.RecordedWarning> collectLatestWarnings() {
-        Map<Warning.Kind, RunHistory.RecordedWarning> latest = new EnumMap<>(Warning.Kind.class);
+    private List<Job.TimedWarning> collectLatestWarnings() {
+        Map<Warning.Kind, Job.TimedWarning> latest = new EnumMap<>(Warning.Kind.class);
         evaluation.snapshot().checks().stream()
                 .flatMap(check -> check.groups().stream())
                 .filter(each ->
                         !each.group().runs().warnings().isEmpty() && each.presence() != GroupRuns.Presence.DELETED)
                 .map(GroupRuns::group)
-                .flatMap(group -> group.runs().warnings().stream().filter(each -> !each.isStale(group.pushTimeNanos())))
+                .flatMap(group -> group.runs().warnings().stream()
+                        .filter(each -> !each.isStale(group.pushTimeNanos()))
+                        .map(each -> new Job.TimedWarning(
+                                evaluation.snapshot().redactor().redact(group.key(), each.warning()),
+                                each.timeNanos())))
                 .forEach(each -> latest.merge(
                         each.warning().kind(),
                         each,
-                        BinaryOperator.maxBy(Comparator.comparingLong(RunHistory.RecordedWarning::timeNanos))));
+                        BinaryOperator.maxBy(Comparator.comparingLong(Job.TimedWarning::timeNanos))));
         return List.copyOf(latest.values());
     }
 }

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.runs.JobRunCounters;
@@ -149,6 +150,10 @@ public final class JobEvaluator {
 
     public boolean isVisible(GroupingKey key) {
         return reader.isVisible(key);
+    }
+
+    public Redactor redactor() {
+        return reader.redactor();
     }
 
     JobReader reader() {

@@ -32,10 +32,18 @@ public record JobProblems(
     public static final int ALERTS_MAX = 2000;
 
     public static JobProblems of(StateView view, Instant now) {
-        return of(new JobEvaluator(view, Permissions.ALL, now));
+        return of(view, Permissions.ALL, now);
     }
 
-    public static JobProblems of(JobEvaluator evaluator) {
+    /**
+     * Finds the problems in a view that is filtered for a client. They never include details, because everybody who can
+     * query Prometheus or receives its alerts would see them.
+     */
+    public static JobProblems of(StateView view, Permissions permissions, Instant now) {
+        return of(new JobEvaluator(view, permissions.withoutDetails(), now));
+    }
+
+    static JobProblems of(JobEvaluator evaluator) {
         Instant now = evaluator.now();
         TopK<JobAlert> alerts = new TopK<>(
                 Comparator.comparingInt(JobAlert::rank)

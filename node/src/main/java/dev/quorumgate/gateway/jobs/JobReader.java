@@ -5,6 +5,7 @@ import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreeCursor;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.gateway.schedule.LearnedSchedule;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -233,7 +234,8 @@ final class JobReader {
                 Suppliers.memoize(() -> history.flatMap(LearnedSchedule::of)),
                 counts.storedGroups() > 0 ? learnedDueTimeOf(job) : Optional.empty(),
                 runCountersOf(job),
-                policies.rules());
+                policies.rules(),
+                redactor());
     }
 
     private RelevantGroupSelector selectRelevantGroups(String job, int checksMax, Set<GroupRuns.Presence> unsampled) {
@@ -450,6 +452,10 @@ final class JobReader {
                 ? Optional.empty()
                 : histories.elementAtCursor(
                         leaf -> leaf.computeIfAbsent(LearnedDueTimes.class, LearnedDueTimes::of).dueTimes);
+    }
+
+    Redactor redactor() {
+        return new Redactor(permissions);
     }
 
     boolean isVisible(GroupingKey key) {

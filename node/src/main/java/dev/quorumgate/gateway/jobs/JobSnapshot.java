@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.state.rules.Rules;
@@ -17,6 +18,7 @@ import java.util.function.Supplier;
  * @param learnedSchedule the schedule learned from the push history; lazy, because it is slow to compute and many jobs
  *     do not need it
  * @param learnedDueTime when the next run is due according to the learned schedule
+ * @param redactor decides what the client sees of failures
  */
 record JobSnapshot(
         String name,
@@ -26,4 +28,5 @@ record JobSnapshot(
         Supplier<Optional<Schedule>> learnedSchedule,
         Optional<DueTime> learnedDueTime,
         JobRunCounters runCounters,
-        Rules rules) {}
+        Rules rules,
+        Redactor redactor) {}

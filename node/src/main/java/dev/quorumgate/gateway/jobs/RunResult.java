@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.jobs.model.FailureCause;
+import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.metrics.model.GroupingKey;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +51,12 @@ record RunResult(
 
     boolean isFailure() {
         return failure != null;
+    }
+
+    RunResult redact(Redactor redactor) {
+        return failure == null
+                ? this
+                : new RunResult(source, key, startNanos, timeNanos, host, failure.redact(redactor), affectsState);
     }
 
     long startOrEndNanos() {

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.push;
 
+import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.metrics.model.Warning;
@@ -32,6 +33,23 @@ public record ExportResult(
                         .limit(REFUSALS_MAX)
                         .toList(),
                 Warning.mergeByKind(warnings, other.warnings));
+    }
+
+    /** Returns a copy with the reasons that the sender may see. */
+    ExportResult redact(Redactor redactor) {
+        return new ExportResult(
+                pointCount,
+                new RefusedPoints(
+                        refusedPoints.count(),
+                        refusedPoints.reasons().stream()
+                                .map(redactor::redactResponse)
+                                .distinct()
+                                .toList()),
+                evictedSenderPoints,
+                refusals.stream()
+                        .map(refused -> new PushResult.Refused(refused.refusal().redact(redactor), refused.size()))
+                        .toList(),
+                warnings);
     }
 
     /** Returns whether every data point was rejected for lack of permission. */

@@ -8,6 +8,7 @@ import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.BodyLimit;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.BodyTooLargeException;
@@ -22,6 +23,7 @@ import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.LimitExceededException;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushCommands;
@@ -44,7 +46,7 @@ import java.util.function.IntConsumer;
  * of a push.
  *
  * <p>Each step rejects a push by throwing {@link RequestException}. {@link RefusalRecorder} records all rejections,
- * except for dry runs and imports. Thread-safe.
+ * except for dry runs and imports. Only afterwards is a rejection redacted for its sender. Thread-safe.
  */
 public final class PushService {
     private final PushSettings settings;
@@ -84,7 +86,31 @@ public final class PushService {
                 processPush(client, push, body, command -> appender.append(client, command));
         return push.importedTimes().isPresent()
                 ? result
-                : result.thenCompose(pushResult -> refusals.record(client, pushResult));
+                : result.thenCompose(pushResult -> recordAndRedact(client, pushResult));
+    }
+
+    private CompletableFuture<PushResult> recordAndRedact(Client client, PushResult result) {
+        return refusals.record(client, result).thenCompose(recorded -> redact(client, recorded));
+    }
+
+    /** Removes what the state machine has said about other groups and hosts, unless the sender may see it. */
+    private CompletableFuture<PushResult> redact(Client client, PushResult result) {
+        if (result instanceof PushResult.Refused refused && refused.reason().isFromStateMachine()) {
+            return AccessControl.resolveRedactor(reader, client)
+                    .thenApply(
+                            redactor -> new PushResult.Refused(refused.refusal().redact(redactor), refused.size()));
+        }
+        if (result instanceof PushResult.Accepted accepted
+                && accepted.hint().orElse(null) instanceof Hint.AlternatingSources hint) {
+            return AccessControl.resolveRedactor(reader, client)
+                    // The hint does not say which of several groups it is about.
+                    .thenApply(redactor -> accepted.keys().stream().allMatch(redactor.permissions()::canReadDetails)
+                            ? hint.otherHost()
+                            : "")
+                    .thenApply(host -> new PushResult.Accepted(
+                            accepted.keys(), Optional.of(new Hint.AlternatingSources(host)), accepted.size()));
+        }
+        return CompletableFuture.completedFuture(result);
     }
 
     /**
@@ -126,7 +152,8 @@ public final class PushService {
                         .exceptionallyCompose(failure -> storePingWithoutOutput(unwrapRefusal(failure), append)))
                 .thenCompose(append)
                 .exceptionally(failure -> toRefusedResult(
-                        recordRefusal(client, unwrapRefusal(failure).withGroup(key)), usage));
+                        recordRefusal(client, unwrapRefusal(failure).withGroup(key)), usage))
+                .thenCompose(result -> redact(client, result));
     }
 
     /** Stores a ping whose body could not be read, and then fails with the body's error. */
@@ -249,7 +276,7 @@ public final class PushService {
                 .thenCompose(multiPush -> appender.append(client, multiPush.toCommand())
                         .thenApply(outcome -> toAcceptedResult(multiPush.acceptedKeysOrThrow(outcome), outcome, usage)))
                 .exceptionally(failure -> toRefusedResult(unwrapRefusal(failure), usage))
-                .thenCompose(result -> refusals.record(client, result));
+                .thenCompose(result -> recordAndRedact(client, result));
     }
 
     /**
@@ -266,7 +293,11 @@ public final class PushService {
         Permissions permissions = client.permissions(view);
         pushes.forEach(push -> AccessControl.rejectIfDenied(permissions.checkForGroup(Permission.PUSH, push.key())));
         StateTransition transition = CommandExecutor.dryRun(view, new Command.PushGroups(pushes));
-        return new DryRun(pushes, transition.outcomes().get(0), view, transition.next());
+        return new DryRun(
+                pushes,
+                new Redactor(permissions).redactResponse(transition.outcomes().get(0)),
+                view,
+                transition.next());
     }
 
     private CompletableFuture<MultiPush> parseMultiPush(
@@ -310,7 +341,10 @@ public final class PushService {
      * {@link RequestException} if the whole request is rejected or must be retried.
      */
     public CompletableFuture<ExportResult> ingestExport(Client client, OtlpEncoding encoding, RawBody body) {
-        return refusals.recordExport(client, storeExport(client, encoding, body));
+        return refusals.recordExport(client, storeExport(client, encoding, body))
+                .thenCompose(result -> result.refusedPoints().isEmpty()
+                        ? CompletableFuture.completedFuture(result)
+                        : AccessControl.resolveRedactor(reader, client).thenApply(result::redact));
     }
 
     private CompletableFuture<ExportResult> storeExport(Client client, OtlpEncoding encoding, RawBody body) {

@@ -35,13 +35,23 @@ public final class AccessControl {
         return view.filterByPermission(permissions, permission);
     }
 
-    /** Returns the member reports, keeping only refused pushes to groups that the client may scrape. */
+    /** Returns the member reports with only what the client may see of the refused pushes. */
     public static ClusterView filterByPermission(Permissions permissions, ClusterView members) {
-        return permissions.isAllowedForAll(Permission.SCRAPE)
-                ? members
-                : members.withRefusedPushes(push -> push.key()
-                        .filter(key -> permissions.isAllowed(Permission.SCRAPE, key))
-                        .isPresent());
+        return members.withRefusedPushes(new Redactor(permissions)::redact);
+    }
+
+    /**
+     * Returns the redactor for the response to a write. Another node may have applied the write, so a node that has
+     * never caught up must first read the rules.
+     */
+    public static CompletableFuture<Redactor> resolveRedactor(StateReader reader, Client client) {
+        return client.isOperator() || reader.timeSinceConfirmedRead().isPresent()
+                ? CompletableFuture.completedFuture(new Redactor(client.permissions(reader.latestView())))
+                : reader.readLinearizable()
+                        .handleAsync(
+                                (view, failure) ->
+                                        new Redactor(failure == null ? client.permissions(view) : Permissions.NONE),
+                                client.executor());
     }
 
     /**

@@ -100,6 +100,17 @@ public final class RequestException extends RuntimeException {
         return new RequestException(reason, message(), explanation, getCause(), key, newDetails);
     }
 
+    /** Returns a copy with the message that the sender may see. */
+    public RequestException redact(Redactor redactor) {
+        return new RequestException(
+                reason,
+                redactor.redactResponse(message()),
+                redactor.redactResponse(explanation),
+                getCause(),
+                key,
+                details);
+    }
+
     /** Returns a copy that identifies the affected group. */
     public RequestException withGroup(GroupingKey group) {
         return new RequestException(reason, message(), explanation, getCause(), Optional.of(group), details)

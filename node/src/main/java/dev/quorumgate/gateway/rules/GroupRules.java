@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.rules;
 
+import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.Group;
@@ -11,6 +13,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * The rules in effect for one group, and the resulting expiry time.
@@ -21,19 +24,47 @@ import java.util.Set;
  */
 public record GroupRules(List<AppliedRule> appliedRules, Optional<Instant> expiry, boolean isSum) {
     /**
-     * A rule that is in effect for a group.
+     * A rule that is in effect for a group, as one client may see it.
      *
      * @param number the rule's position in the document, starting at 1
+     * @param selector the rule's selector, or {@link #SHARED}
      * @param settings the settings that no earlier rule overrides, formatted as {@code key: value}
      */
     public record AppliedRule(int number, String selector, List<String> settings) {
+        /** Replaces the selector of a rule that may also match groups that the client may not scrape. */
+        public static final String SHARED = "(shared)";
+
+        /** Matches the settings whose values cannot contain the name of a job, metric or label. */
+        private static final Pattern NAMELESS_SETTING = Pattern.compile(
+                "(expire_after|keep_push_time|expire_series_after|schedule|timezone|expected_every|grace|each_group"
+                        + "|max_duration|fail_after|aggregate|max_groups|max_series): .*");
+
+        /** Describes a rule to a client. A shared rule loses every name, because it could be another team's. */
+        public static AppliedRule of(int number, Rule rule, List<String> settings, Permissions permissions) {
+            return permissions.isAllowedForAll(Permission.SCRAPE, rule.selector())
+                    ? new AppliedRule(number, rule.selector().toString(), settings)
+                    : new AppliedRule(
+                            number,
+                            SHARED,
+                            settings.stream()
+                                    .map(setting ->
+                                            NAMELESS_SETTING.matcher(setting).matches()
+                                                    ? setting
+                                                    : setting.split(":", 2)[0] + ": (hidden)")
+                                    .toList());
+        }
+
+        public boolean isShared() {
+            return selector.equals(SHARED);
+        }
+
         @Override
         public String toString() {
             return "rule " + number + " " + selector + ": " + String.join(", ", settings);
         }
     }
 
-    public static GroupRules of(StateView view, Group group) {
+    public static GroupRules of(StateView view, Group group, Permissions permissions) {
         Rules rules = view.rules().document();
         Set<RuleKey> resolvedKeys = EnumSet.noneOf(RuleKey.class);
         List<AppliedRule> appliedRules = new ArrayList<>();
@@ -42,7 +73,7 @@ public record GroupRules(List<AppliedRule> appliedRules, Optional<Instant> expir
             List<String> settings =
                     rule.selector().matches(group.key()) ? RuleKey.describe(rule, resolvedKeys::add) : List.of();
             if (!settings.isEmpty()) {
-                appliedRules.add(new AppliedRule(i + 1, rule.selector().toString(), settings));
+                appliedRules.add(AppliedRule.of(i + 1, rule, settings, permissions));
             }
         }
         // The leader advances the expiry clock every few seconds, so the last log entry is recent.

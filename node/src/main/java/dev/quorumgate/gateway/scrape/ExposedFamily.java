@@ -24,9 +24,7 @@ record ExposedFamily(
     }
 
     Optional<String> help() {
-        return nodeFamily.isPresent()
-                ? nodeFamily.get().metadata().help()
-                : pushedFamily.flatMap(FamilyIndexEntry::help);
+        return nodeFamily.isPresent() ? nodeFamily.get().metadata().help() : pushedFamily.flatMap(blocks::findHelp);
     }
 
     /** Returns the family's unit, or empty if it has none or the unit would make scrapers reject the whole response. */

@@ -126,7 +126,7 @@ final class ScrapeBlock {
     }
 
     /** Returns whether all exposed families in this block match the predicate. Decodes one family at a time. */
-    private boolean allMatch(Predicate<MetricFamily> predicate) {
+    boolean allMatch(Predicate<MetricFamily> predicate) {
         int position = 0;
         for (Group group : groups()) {
             while (isViewFiltered && !leaf.key(position).equals(group.key())) {

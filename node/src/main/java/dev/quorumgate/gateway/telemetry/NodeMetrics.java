@@ -7,7 +7,6 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.reports.MemberReports;
-import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.metrics.model.Label;
@@ -288,9 +287,8 @@ public final class NodeMetrics {
      * Returns only the metrics about jobs. They are the same on all nodes, so they omit this node's {@code instance}
      * label.
      */
-    public static List<MetricFamily> collectJobMetrics(JobEvaluator evaluator) {
-        return new MetricSnapshotConverter(Optional.empty())
-                .convert(new JobMetrics(() -> JobProblems.of(evaluator)).collect());
+    public static List<MetricFamily> collectJobMetrics(JobProblems problems) {
+        return new MetricSnapshotConverter(Optional.empty()).convert(new JobMetrics(() -> problems).collect());
     }
 
     /**

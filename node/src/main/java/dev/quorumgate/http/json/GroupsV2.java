@@ -4,10 +4,12 @@ import dev.quorumgate.gateway.query.GroupPage;
 import dev.quorumgate.gateway.query.GroupPath;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.GroupSize;
+import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
@@ -39,7 +41,8 @@ public final class GroupsV2 {
      * @param nameRules the label name rules, which determine how a group's URL path is encoded
      * @throws SelectorTooExpensiveException if matching the query's regular expressions takes too long
      */
-    public static JsonDocument buildGroupList(StateView view, GroupQuery query, NameRules nameRules)
+    public static JsonDocument buildGroupList(
+            StateView view, GroupQuery query, Permissions permissions, NameRules nameRules)
             throws SelectorTooExpensiveException {
         GroupPage page = GroupPage.of(view, query);
         return JsonDocument.of(json -> {
@@ -48,8 +51,8 @@ public final class GroupsV2 {
             json.writeName("groups").writeStartArray();
             for (Group group : page.groups()) {
                 json.writeStartObject();
-                writer.writeSummary(group);
-                writer.writeRules(GroupRules.of(view, group));
+                writer.writeSummary(group, new Redactor(permissions));
+                writer.writeRules(GroupRules.of(view, group, permissions));
                 json.writeEndObject();
             }
             json.writeEndArray();
@@ -66,12 +69,12 @@ public final class GroupsV2 {
      * @param includeValues true to include each family's series and their values
      */
     public static JsonDocument buildGroupDetails(
-            StateView view, Group group, boolean includeValues, NameRules nameRules) {
+            StateView view, Group group, boolean includeValues, Permissions permissions, NameRules nameRules) {
         return JsonDocument.of(json -> {
             GroupsV2 writer = new GroupsV2(json, nameRules);
             json.writeStartObject();
-            writer.writeSummary(group);
-            writer.writeRules(GroupRules.of(view, group));
+            writer.writeSummary(group, new Redactor(permissions));
+            writer.writeRules(GroupRules.of(view, group, permissions));
             json.writeName("families").writeStartArray();
             group.families().toList().forEach(groupFamily -> writer.writeFamily(groupFamily, includeValues));
             json.writeEndArray();
@@ -131,19 +134,20 @@ public final class GroupsV2 {
         GroupPath.of(key, nameRules).ifPresentOrElse(json::writeString, json::writeNull);
     }
 
-    private static void writeFailure(JsonGenerator json, Group.Failure failure, Timestamps timestamps) {
+    private void writeFailure(Group group, Redactor redactor) {
+        Group.Failure failure = group.failure();
         if (failure.timeNanos() == 0) {
             json.writeNull();
             return;
         }
         json.writeStartObject();
         json.writeStringProperty("time", timestamps.format(failure.timeNanos()));
-        json.writeStringProperty("reason", failure.reason());
-        json.writeStringProperty("source", failure.source());
+        json.writeStringProperty("reason", redactor.redactReason(group.key(), failure.reason()));
+        json.writeStringProperty("source", redactor.redactAddress(group.key(), failure.source()));
         json.writeEndObject();
     }
 
-    private void writeSummary(Group group) {
+    private void writeSummary(Group group, Redactor redactor) {
         writeLabelsAndPath(json, group.key(), nameRules);
         json.writeName("push_time");
         if (group.pushTimeNanos() == 0) {
@@ -153,7 +157,7 @@ public final class GroupsV2 {
         }
         json.writeBooleanProperty("last_push_successful", group.isLastPushSuccessful());
         json.writeName("last_failure");
-        writeFailure(json, group.failure(), timestamps);
+        writeFailure(group, redactor);
         GroupSize size = GroupSize.of(group);
         json.writeNumberProperty("family_count", group.families().size());
         json.writeNumberProperty("series_count", size.series());

@@ -138,7 +138,7 @@ final class ListPages {
             PageResponse.send(
                     ctx,
                     200,
-                    PageRenderer.renderRules(layout, RulesPage.of(data.stateView(), layout.permissions(), file)));
+                    PageRenderer.renderRules(layout, RulesPage.of(data.stateView(), data.permissions(), file)));
         }
     }
 

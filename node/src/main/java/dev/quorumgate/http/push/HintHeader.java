@@ -49,7 +49,7 @@ public final class HintHeader {
         }
         // The other hints concern imports, which do not use HTTP.
         String otherHost = ((Hint.AlternatingSources) hint).otherHost();
-        return "host " + sanitizeForHeader(otherHost)
+        return (otherHost.isEmpty() ? "another host" : "host " + sanitizeForHeader(otherHost))
                 + " and this host keep replacing the same group, so the metrics of one of them "
                 + "are always lost; give each its own grouping label, such as instance";
     }

@@ -20,6 +20,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
@@ -52,12 +53,13 @@ public final class GroupRoutesV2 {
 
     public void listGroups(Context ctx) throws InvalidParameterException {
         GroupQuery query = GroupQuery.of(QueryParameters.of(ctx, GroupQuery.parameterNames()));
-        ctx.future(() -> reads.respond(ctx, (view, out) -> JsonResponse.stream(ctx, buildGroupList(view, query), out)));
+        ctx.future(() ->
+                reads.respond(ctx, (view, out) -> JsonResponse.stream(ctx, buildGroupList(ctx, view, query), out)));
     }
 
-    private JsonDocument buildGroupList(StateView view, GroupQuery query) {
+    private JsonDocument buildGroupList(Context ctx, StateView view, GroupQuery query) {
         try {
-            return GroupsV2.buildGroupList(view, query, nameRules);
+            return GroupsV2.buildGroupList(view, query, Requests.permissions(ctx, view), nameRules);
         } catch (SelectorTooExpensiveException e) {
             throw RequestException.invalidParameter(SelectorParser.PARAMETER, String.valueOf(e.getMessage()));
         }
@@ -67,14 +69,16 @@ public final class GroupRoutesV2 {
         boolean includeValues = QueryParameters.of(ctx, "metrics").booleanValue("metrics");
         GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), BASE, nameRules);
         ctx.future(() -> reads.respond(ctx, (view, out) -> {
-            AccessControl.rejectIfDenied(Requests.permissions(ctx, view).checkForGroup(Permission.SCRAPE, key));
+            Permissions permissions = Requests.permissions(ctx, view);
+            AccessControl.rejectIfDenied(permissions.checkForGroup(Permission.SCRAPE, key));
             Optional<Group> group = key.lookupCandidates().stream()
                     .flatMap(candidateKey -> GroupsV2.findGroup(view, candidateKey).stream())
                     .findFirst();
             if (group.isEmpty()) {
                 throw RequestException.groupNotFound(key);
             }
-            JsonResponse.stream(ctx, GroupsV2.buildGroupDetails(view, group.get(), includeValues, nameRules), out);
+            JsonResponse.stream(
+                    ctx, GroupsV2.buildGroupDetails(view, group.get(), includeValues, permissions, nameRules), out);
         }));
     }
 

@@ -4,7 +4,7 @@ import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
@@ -181,7 +181,7 @@ public final class ScrapeHandler implements Handler {
             nodeFamilies.add(metrics.buildWebInfoGauge(Requests.baseUrl(ctx, web)));
         } else if (sections.contains(JOBS)) {
             nodeFamilies.addAll(NodeMetrics.collectJobMetrics(
-                    new JobEvaluator(view, Requests.permissions(ctx, view), Instant.now())));
+                    JobProblems.of(view, Requests.permissions(ctx, view), Instant.now())));
             nodeFamilies.add(metrics.buildWebInfoGauge(Requests.baseUrl(ctx, web)));
         }
         if (sections.contains(NODE) || stale) {

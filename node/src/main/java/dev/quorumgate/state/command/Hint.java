@@ -95,7 +95,7 @@ public sealed interface Hint {
     /**
      * Two hosts keep overwriting the same group.
      *
-     * @param otherHost the host that sent the previous push
+     * @param otherHost the host that sent the previous push, or empty if the client may not see it
      */
     record AlternatingSources(String otherHost) implements Hint {}
 }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TypeConflictMessage {
     private static final Pattern PATTERN = Pattern.compile(
-            "collected metric \"([^\"]++)\" \\{[^}]*+} is not an? \\w+: it is pushed as ([\\w ]+), and group (\\{[^}]*+}) holds it as ");
+            "collected metric \"([^\"]++)\" \\{[^}]*+} is not an? \\w+: it is pushed as ([\\w ]+), and (?:group )?(\\{[^}]*+}|a group [\\w ]+?) holds it as ");
 
     private TypeConflictMessage() {}
 

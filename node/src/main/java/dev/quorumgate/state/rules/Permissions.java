@@ -9,12 +9,19 @@ import java.util.Optional;
 
 /** The permissions that the rules grant to one client. Immutable. */
 public final class Permissions {
-    /** Unrestricted access, which applies to the admin port, and to all clients if the rules have no access section. */
+    /** Unrestricted access, which applies to the admin port, and to identified users if the rules have no access section. */
     public static final Permissions ALL = new Permissions(
             Rules.NONE,
             List.of(),
             List.of(new Grant(Grant.EVERYONE, GroupSelector.ALL, List.of(Permission.ADMIN))),
-            SelectorMatcher.DIRECT);
+            SelectorMatcher.DIRECT,
+            true);
+
+    /** No access, for reads on a node that does not know the access rules. */
+    public static final Permissions NONE =
+            new Permissions(Rules.NONE, List.of(), List.of(), SelectorMatcher.DIRECT, false);
+
+    private static final Permissions ALL_WITHOUT_DETAILS = ALL.withoutDetails();
 
     private static final int DISPLAYED_KEY_LENGTH_MAX = 300;
 
@@ -22,18 +29,21 @@ public final class Permissions {
     private final List<String> userNames;
     private final List<Grant> grants;
     private final SelectorMatcher matcher;
+    private final boolean allowsDetails;
 
-    private Permissions(Rules rules, List<String> userNames, List<Grant> grants, SelectorMatcher matcher) {
+    private Permissions(
+            Rules rules, List<String> userNames, List<Grant> grants, SelectorMatcher matcher, boolean allowsDetails) {
         this.rules = rules;
         this.userNames = userNames;
         this.grants = grants;
         this.matcher = matcher;
+        this.allowsDetails = allowsDetails;
     }
 
     /** Returns the permissions of the client with the given user names. The list is empty for an anonymous client. */
     public static Permissions of(Rules rules, List<String> userNames) {
         return rules.access().isEmpty()
-                ? ALL
+                ? (userNames.isEmpty() ? ALL_WITHOUT_DETAILS : ALL)
                 : new Permissions(
                         rules,
                         userNames,
@@ -41,7 +51,8 @@ public final class Permissions {
                                 .filter(grant ->
                                         grant.user().equals(Grant.EVERYONE) || userNames.contains(grant.user()))
                                 .toList(),
-                        SelectorMatcher.DIRECT);
+                        SelectorMatcher.DIRECT,
+                        true);
     }
 
     /** Recreates a single permission from an earlier result of {@link #selectors}, regardless of the current rules. */
@@ -49,12 +60,22 @@ public final class Permissions {
         List<Grant> grants = selectors.stream()
                 .map(selector -> new Grant(Grant.EVERYONE, selector, List.of(permission)))
                 .toList();
-        return new Permissions(new Rules("", List.of(), grants), List.of(), grants, SelectorMatcher.DIRECT);
+        return new Permissions(new Rules("", List.of(), grants), List.of(), grants, SelectorMatcher.DIRECT, false);
     }
 
     /** Returns a copy that evaluates selectors with the given matcher. */
     public Permissions with(SelectorMatcher newMatcher) {
-        return new Permissions(rules, userNames, grants, newMatcher);
+        return new Permissions(rules, userNames, grants, newMatcher, allowsDetails);
+    }
+
+    /** Returns a copy that {@linkplain #canReadDetails can read no details}. */
+    public Permissions withoutDetails() {
+        return new Permissions(rules, userNames, grants, matcher, false);
+    }
+
+    /** Returns the rules that grant these permissions, or no rules if access is unrestricted. */
+    public Rules rules() {
+        return rules;
     }
 
     /** Returns the selectors of the groups for which the client has the permission. */
@@ -82,6 +103,28 @@ public final class Permissions {
         return grants.stream()
                 .anyMatch(grant ->
                         grant.allows(permission) && grant.selector().matchers().isEmpty());
+    }
+
+    /** Returns whether a single grant certainly gives the permission for every group that the selector can match. */
+    public boolean isAllowedForAll(Permission permission, GroupSelector selector) {
+        return grants.stream()
+                .anyMatch(grant -> grant.allows(permission) && grant.selector().includes(selector));
+    }
+
+    /**
+     * Returns whether the client may read a group's run output, rejected lines and client addresses. They often contain
+     * secrets, so an anonymous client needs an explicit grant of {@code admin}.
+     */
+    public boolean canReadDetails(GroupingKey key) {
+        return allowsDetails && isAllowed(permissionForDetails(), key);
+    }
+
+    public boolean canReadAllDetails() {
+        return allowsDetails && isAllowedForAll(permissionForDetails());
+    }
+
+    private Permission permissionForDetails() {
+        return userNames.isEmpty() ? Permission.ADMIN : Permission.PUSH;
     }
 
     /** Returns an error message if the client lacks the permission for the group. */

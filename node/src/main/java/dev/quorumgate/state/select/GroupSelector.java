@@ -88,6 +88,11 @@ public final class GroupSelector {
         return true;
     }
 
+    /** Returns true if this selector matches every group that the other one can match, and false if in doubt. */
+    public boolean includes(GroupSelector other) {
+        return matchers.stream().allMatch(matcher -> other.matchers.stream().anyMatch(matcher::includes));
+    }
+
     /**
      * Returns the job name that an equality matcher requires, if any. The groups of one job are adjacent in key order.
      */

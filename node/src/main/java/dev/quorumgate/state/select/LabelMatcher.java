@@ -8,6 +8,7 @@ import dev.quorumgate.metrics.model.Label;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,9 @@ public final class LabelMatcher {
     /** Matches a non-ASCII character, or an escape that may denote one: {@code \x{e4}}, {@code \344}, {@code \pL}. */
     private static final java.util.regex.Pattern BEYOND_ASCII =
             java.util.regex.Pattern.compile("[^\\x00-\\x7f]|\\\\[xpP0-9]");
+
+    /** Matches a pattern that accepts every value with a literal prefix. */
+    private static final java.util.regex.Pattern PREFIX_PATTERN = java.util.regex.Pattern.compile("[\\w/:-]+\\.\\*");
 
     /** How the label is compared. */
     public enum Operator {
@@ -148,6 +152,25 @@ public final class LabelMatcher {
     @Override
     public String toString() {
         return name + operator.symbol + "\"" + value + "\"";
+    }
+
+    /** Returns true if this matcher accepts every value that the other one accepts, and false if in doubt. */
+    boolean includes(LabelMatcher other) {
+        if (!name.equals(other.name)) {
+            return false;
+        }
+        if (other.operator == Operator.EQUAL) {
+            return matches(other.value);
+        }
+        if (operator == Operator.MATCHES
+                && other.operator == Operator.MATCHES
+                && PREFIX_PATTERN.matcher(value).matches()) {
+            // Each alternative must start with the prefix, and no repetition may make its last character optional.
+            String prefix = value.substring(0, value.length() - ".*".length());
+            return Stream.of(other.value.split("\\|", -1))
+                    .allMatch(alternative -> alternative.matches(prefix + "(?![*?{]).*"));
+        }
+        return equals(other);
     }
 
     /** Returns the value of this matcher's label in the key, or an empty string if the label is absent. */

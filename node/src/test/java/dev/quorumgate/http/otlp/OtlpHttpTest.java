@@ -180,6 +180,7 @@ class OtlpHttpTest {
     void fullyRejectedExportFailsJobWithoutCreatingGroup() throws IOException {
         Metric.Builder metric = counter("c", DELTA, -1);
         String reason = "not negative";
+        server.grantAdminToEveryone();
 
         assertThat(export(ofProcess("a", metric)).getErrorMessage()).contains(reason);
         assertThat(scene.jobStates())

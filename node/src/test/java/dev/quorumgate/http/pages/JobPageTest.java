@@ -46,6 +46,7 @@ class JobPageTest {
         scene.backdate("9M").get("/ping/job/a/env/prod/start?expected_every=1d&grace=2h");
         scene.backdate("4M").post("/ping/job/a/env/prod/3?host=%3Cb%3Edb", "<b>disk full");
         scene.backdate("1M").get("/ping/job/a/env/test/0");
+        server.grantAdminToEveryone();
 
         assertThat(fetchJobPage("a"))
                 .contains(

@@ -69,6 +69,8 @@ class PagesTest extends SharedServer {
 
     @Test
     void showsReasonAndSourceOfLastFailedPush() throws IOException {
+        server.grantAdminToEveryone();
+
         server.put("/metrics/job/a", "# TYPE m gauge\nm 1\n");
         server.put("/metrics/job/b", "# TYPE m counter\nm 1\n");
 

@@ -99,7 +99,7 @@ class HintHeaderTest {
             assertThat(fourth.status()).isEqualTo(200);
             assertThat(fourth.body()).isEmpty();
             assertThat(fourth.header("Quorumgate-Hint"))
-                    .isEqualTo("host 127.0.0.2 and this host keep replacing the same group, so the metrics "
+                    .isEqualTo("another host and this host keep replacing the same group, so the metrics "
                             + "of one of them are always lost; give each its own grouping label, such as instance");
         }
     }

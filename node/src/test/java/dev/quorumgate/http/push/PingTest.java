@@ -7,6 +7,7 @@ import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
+import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.runs.PingHistory;
 import java.io.IOException;
 import java.time.Instant;
@@ -31,7 +32,9 @@ class PingTest {
     @BeforeEach
     void start() throws IOException {
         scene = new JobFixture(TestServer.builder());
-        server = scene.server;
+        server = scene.atTime(Instant.EPOCH.plusSeconds(1))
+                .grantAdminToEveryone()
+                .useRealTime();
     }
 
     @AfterEach
@@ -101,7 +104,7 @@ class PingTest {
 
         assertThat(reply.status()).isEqualTo(400);
         assertThat(reply.text()).contains(cause);
-        assertThat(server.log.commands()).isEmpty();
+        assertThat(server.log.commands()).singleElement().isInstanceOf(Command.SetRules.class);
     }
 
     @Test

@@ -258,6 +258,7 @@ class ApiV2Test extends SharedServer {
     void showsTheGroupAndWhyItsLastPushFailed() throws IOException {
         server.put("/metrics/job/a", "# HELP m Text.\n# TYPE m gauge\nm{x=\"1\"} 1\nm{x=\"2\"} 2\n");
         server.put("/metrics/job/a", "m 1 1\n");
+        server.grantAdminToEveryone();
 
         JsonNode group = parseJson(server.get(GROUPS + "/job/a?metrics=true"), 200);
 

@@ -90,6 +90,8 @@ class JobsApiTest {
 
     @Test
     void showsInvalidLineOfRefusedPushHtmlEscaped() throws IOException {
+        server.grantAdminToEveryone();
+
         String tag = server.get("/refused").header("ETag");
         server.put("/metrics/job/%3Cscript%3E", "m one\n");
         server.put("/metrics/job/%3Cscript%3E", "m 1\nn <script>\n");

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.jobs.model;
 
 import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.FailureCondition;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeNanos the time of the failure, or the start of an unfinished run, in Unix nanoseconds
  * @param reason a human-readable explanation
- * @param source the client's address, or empty if unknown
+ * @param source the client's address, or empty if unknown or hidden
  * @param output the tail of the run's output, or empty if there is none
  * @param host the host name sent by the client; may be empty
  */
@@ -107,6 +108,18 @@ public record FailureCause(
 
     private static String formatNumber(double value) {
         return value == (double) (long) value ? Long.toString((long) value) : Double.toString(value);
+    }
+
+    /** Returns what the redactor's client may see of this failure. */
+    public FailureCause redact(Redactor redactor) {
+        return new FailureCause(
+                cause,
+                key,
+                timeNanos,
+                cause == Cause.REFUSED ? redactor.redactReason(key, reason) : reason,
+                redactor.redactAddress(key, source),
+                redactor.redactOutput(key, output),
+                host);
     }
 
     /** Returns the later of two failures, or the first argument if they are simultaneous. */

@@ -6,8 +6,8 @@ import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.rules.JobSettings;
-import dev.quorumgate.state.runs.RunHistory;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -51,7 +51,7 @@ public record Job(
         Optional<Instant> runningSince,
         List<PastRun> runs,
         List<PastRun> reports,
-        List<RunHistory.RecordedWarning> warnings,
+        List<TimedWarning> warnings,
         List<FlappingCheck> flapping,
         Optional<DeclaredSettings> pingSettings,
         String explanation,
@@ -92,6 +92,9 @@ public record Job(
 
     /** The settings declared in pings, with the group, client address and time of their last change. */
     public record DeclaredSettings(JobSettings settings, GroupingKey key, String source, long sinceNanos) {}
+
+    /** A warning as the client may see it, and the time of its last occurrence, in Unix nanoseconds. */
+    public record TimedWarning(Warning warning, long timeNanos) {}
 
     /** Where a setting comes from. */
     public enum Origin {

@@ -2,6 +2,7 @@ package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
+import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.metrics.format.ByteBuilder;
 import dev.quorumgate.metrics.format.NameRules;
@@ -25,8 +26,8 @@ import java.util.stream.Stream;
  *
  * @param lastFailure the reason why the group is failing, or otherwise its last refused push, if any
  * @param timeFamilies the push time and failure time gauges that the gateway adds
- * @param lastSource the host that last replaced the group, or an empty string if unknown
- * @param otherHost a second host that keeps replacing the group, if any
+ * @param lastSource the host that last replaced the group, or an empty string if unknown or hidden
+ * @param otherHost a second host that keeps replacing the group, if any; an empty string if it is hidden
  * @param families the families to display
  * @param text the group in the Prometheus text format, possibly truncated
  * @param isTextComplete true if {@code text} contains all families
@@ -67,22 +68,24 @@ public record GroupView(
         }
         ByteBuilder text = new ByteBuilder(TEXT_BYTES_MAX);
         boolean isComplete = appendFamiliesAsText(text, groupFamilies, TEXT_BYTES_MAX);
+        Redactor redactor = evaluator.redactor();
         return new GroupView(
                 GroupRow.of(view, group, evaluator, 0, nameRules),
-                GroupRules.of(view, group),
+                GroupRules.of(view, group, redactor.permissions()),
                 evaluator
                         .findFailure(group)
                         .or(() -> Optional.of(group.failure())
                                 .filter(failure -> failure.timeNanos() != 0)
-                                .map(failure -> FailureCause.of(group.key(), failure)))
+                                .map(failure ->
+                                        FailureCause.of(group.key(), failure).redact(redactor)))
                         .map(GroupRow.Failure::of),
                 evaluator.findMissedRunTime(group),
                 Stream.of(PushTimeGauges.PUSH_TIME, PushTimeGauges.FAILURE_TIME)
                         .flatMap(timeFamily -> view.family(group.key(), timeFamily.name()).stream())
                         .map(timeFamily -> FamilyView.of(view, timeFamily, group.key(), 1))
                         .toList(),
-                group.sources().lastHost(),
-                group.sources().competingHost(),
+                redactor.redactAddress(group.key(), group.sources().lastHost()),
+                group.sources().competingHost().map(host -> redactor.redactAddress(group.key(), host)),
                 families,
                 new String(text.array(), 0, text.length(), StandardCharsets.UTF_8),
                 isComplete);

@@ -20,6 +20,10 @@ public record PageData(
         List<RefusedPush> refusedPushes,
         JobEvaluator evaluator,
         Instant now) {
+    public Permissions permissions() {
+        return evaluator.redactor().permissions();
+    }
+
     public static PageData of(StateView stateView, ClusterView members, Permissions permissions, Instant now) {
         return new PageData(
                 stateView, members, members.refusedPushes(), new JobEvaluator(stateView, permissions, now), now);

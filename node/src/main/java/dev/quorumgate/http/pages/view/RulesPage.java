@@ -1,6 +1,7 @@
 package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.gateway.query.SearchQuery;
+import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.gateway.rules.RuleKey;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The view model of the rules page, which lists each rule with the number of groups that it matches.
@@ -26,11 +28,15 @@ public record RulesPage(List<Row> rows, boolean isComplete, Optional<String> fil
      * The table row of one rule.
      *
      * @param number the rule's 1-based position in the rules document
-     * @param groupCount the number of groups that the rule matches
+     * @param groupCount the number of the user's groups that the rule matches
+     * @param limits the rule's limits, or none for a shared rule, whose usage includes other groups
      */
     public record Row(int number, String selector, List<String> settings, int groupCount, List<Limit> limits) {
-        public String matchingGroupsUrl() {
-            return Links.buildUrl("groups", "q", selector.equals("{}") ? "" : selector);
+        /** Returns null for a shared rule, because the URL would contain its selector. */
+        public @Nullable String matchingGroupsUrl() {
+            return selector.equals(GroupRules.AppliedRule.SHARED)
+                    ? null
+                    : Links.buildUrl("groups", "q", selector.equals("{}") ? "" : selector);
         }
     }
 
@@ -56,8 +62,10 @@ public record RulesPage(List<Row> rows, boolean isComplete, Optional<String> fil
                     .filter(limit -> limit.max != StoreLimits.NONE)
                     .toList();
             if (groupCount > 0 || permissions.isAllowedForAll(Permission.SCRAPE)) {
+                GroupRules.AppliedRule shown =
+                        GroupRules.AppliedRule.of(i + 1, rule, RuleKey.describe(rule, unused -> true), permissions);
                 rows.add(new Row(
-                        i + 1, rule.selector().toString(), RuleKey.describe(rule, unused -> true), groupCount, limits));
+                        i + 1, shown.selector(), shown.settings(), groupCount, shown.isShared() ? List.of() : limits));
             }
         }
         return new RulesPage(rows, permissions.isAllowedForAll(Permission.SCRAPE), file);
