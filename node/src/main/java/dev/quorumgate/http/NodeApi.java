@@ -1,6 +1,7 @@
 package dev.quorumgate.http;
 
 import static dev.quorumgate.http.auth.RouteGuard.ADMIN;
+import static dev.quorumgate.http.auth.RouteGuard.CLUSTER_STATUS;
 import static dev.quorumgate.http.auth.RouteGuard.CORS;
 import static dev.quorumgate.http.auth.RouteGuard.SAME_SITE;
 import static dev.quorumgate.http.auth.RouteGuard.SAME_SITE_IF_AUTHENTICATED;
@@ -39,6 +40,7 @@ import dev.quorumgate.http.server.HandlerLabel;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.server.InProcessServer;
 import dev.quorumgate.http.server.LinearizableReads;
+import dev.quorumgate.http.server.LocalPermissions;
 import dev.quorumgate.http.server.NormalizedRequest;
 import dev.quorumgate.http.server.OtlpResponse;
 import dev.quorumgate.http.server.PushQueueHandler;
@@ -79,6 +81,7 @@ public final class NodeApi {
     private final ServerLimits limits;
     private final PushSettings settings;
     private final LinearizableReads reads;
+    private final LocalPermissions permissions;
     private final RequestAuthenticator authenticator;
     private final MembershipHeaders membership;
 
@@ -101,6 +104,7 @@ public final class NodeApi {
                         ServerLimits.API_READS_WAITING_MAX,
                         ResponseLimiter.DEFAULT_LAG_MAX,
                         "query API responses"));
+        this.permissions = new LocalPermissions(node.reader(), node.readiness(), node.cluster());
         this.membership = new MembershipHeaders(node.nodeName(), node.cluster());
         this.authenticator = new RequestAuthenticator(webConfig::state, node.metrics());
     }
@@ -166,7 +170,7 @@ public final class NodeApi {
         config.routes.before(auth);
         config.routes.before(membership::enforceExpectedMembership);
         config.routes.before(PushQueueHandler::rejectDeleteIfQueueFull);
-        config.routes.beforeMatched(ctx -> RouteGuard.enforce(ctx, node.reader(), csrf, cors));
+        config.routes.beforeMatched(ctx -> RouteGuard.enforce(ctx, permissions, csrf, cors));
         config.routes.afterMatched(ctx -> HandlerLabel.countRequest(ctx, node.metrics()));
         config.routes.after(PushQueueHandler::closeTicket);
         config.routes.after(limits.bodies()::discardIfRejected);
@@ -235,7 +239,8 @@ public final class NodeApi {
         MultiPushHandler push = new MultiPushHandler(node.pushes(), limits.bodies(), reads);
         GroupRoutesV2 groups = new GroupRoutesV2(reads, node.deletions(), settings.nameRules());
         SeriesRoutesV2 series = new SeriesRoutesV2(reads, node.deletions(), settings.nameRules());
-        JobRoutesV2 jobs = new JobRoutesV2(reads, node.cluster().pollMembers(), node.deletions(), node.reader());
+        JobRoutesV2 jobs =
+                new JobRoutesV2(reads, node.cluster().pollMembers(), node.deletions(), node.reader(), permissions);
         TrashRoutesV2 trash = new TrashRoutesV2(reads, node.deletions());
         NodeRoutesV2 nodeRoutes = new NodeRoutesV2(
                 node.nodeName(),
@@ -259,7 +264,8 @@ public final class NodeApi {
         routes.get("/api/v2/refused-pushes", jobs::listRefusedPushes, HandlerLabel.of("api/v2/refused-pushes"));
         routes.get("/api/v2/trash", trash::listDeletions, HandlerLabel.of("api/v2/trash"));
         routes.post("/api/v2/trash/restore", trash::restore, HandlerLabel.of("api/v2/restore"), SAME_SITE);
-        routes.get("/api/v2/cluster", nodeRoutes::serveClusterStatus, HandlerLabel.of("api/v2/cluster"), ADMIN);
+        routes.get(
+                "/api/v2/cluster", nodeRoutes::serveClusterStatus, HandlerLabel.of("api/v2/cluster"), CLUSTER_STATUS);
         routes.get("/api/v2/status", nodeRoutes::serveNodeStatus, HandlerLabel.of("api/v2/status"), ADMIN);
         routes.get(
                 "/api/v2/openapi.json", new OpenApi(web.routePrefix() + "/api/v2"), HandlerLabel.of("api/v2/openapi"));
@@ -317,7 +323,7 @@ public final class NodeApi {
         routes.get("/trash", pages::serveTrashPage, HandlerLabel.of("trash"));
         routes.get("/rules", pages::serveRulesPage, HandlerLabel.of("rules"));
         routes.get("/docs", pages::serveManualPage, HandlerLabel.of("docs"));
-        routes.get("/cluster", pages::serveClusterPage, HandlerLabel.of("cluster"), ADMIN);
+        routes.get("/cluster", pages::serveClusterPage, HandlerLabel.of("cluster"), CLUSTER_STATUS);
         routes.get("/status", pages::serveStatusPage, HandlerLabel.of("status"), ADMIN);
         PageAsset.loadAll().forEach((name, asset) -> routes.get("/static/" + name, asset, HandlerLabel.of("static")));
     }

@@ -17,6 +17,7 @@ public final class Readiness {
     private volatile Optional<String> notReadyReason = Optional.of("this node is starting");
     private final AtomicBoolean isDrained = new AtomicBoolean();
     private final StopPermission stopPermission = new StopPermission();
+    private volatile boolean hasStarted;
     private volatile boolean isTakingOver;
     private volatile Optional<String> shutdownReason = Optional.empty();
     private volatile Optional<String> fatalError = Optional.empty();
@@ -24,7 +25,13 @@ public final class Readiness {
     private volatile Supplier<Optional<String>> healthCheck = Optional::empty;
 
     public void markReady() {
+        hasStarted = true;
         notReadyReason = Optional.empty();
+    }
+
+    /** Returns whether startup has completed, which includes catching up with the log. */
+    public boolean hasStarted() {
+        return hasStarted;
     }
 
     /** Marks the node as not ready, until {@link #markReady} is called. */

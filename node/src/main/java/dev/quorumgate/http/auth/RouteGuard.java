@@ -1,7 +1,7 @@
 package dev.quorumgate.http.auth;
 
-import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.gateway.request.AccessControl;
+import dev.quorumgate.http.server.LocalPermissions;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.state.rules.Permission;
 import io.javalin.http.Context;
@@ -15,6 +15,12 @@ import java.util.Set;
 public enum RouteGuard implements RouteRole {
     /** Requires the {@code admin} permission for all groups, for routes that inspect or stop the node itself. */
     ADMIN,
+
+    /**
+     * Like {@link #ADMIN}, but admits anonymous clients while the access rules are unknown. Used for the member list,
+     * which shows why a new cluster does not form.
+     */
+    CLUSTER_STATUS,
 
     /** Rejects requests from web pages on other sites. */
     SAME_SITE,
@@ -36,11 +42,13 @@ public enum RouteGuard implements RouteRole {
      * Rejects a request that fails one of its route's guards. Uses this node's local copy of the rules, so no quorum is
      * needed.
      */
-    public static void enforce(Context ctx, StateReader reader, CsrfCheck csrf, Cors cors) {
+    public static void enforce(Context ctx, LocalPermissions permissions, CsrfCheck csrf, Cors cors) {
         Set<RouteRole> guards = ctx.routeRoles();
-        if (guards.contains(ADMIN)) {
-            AccessControl.rejectIfDenied(
-                    Requests.permissions(ctx, reader.latestView()).checkForAllGroups(Permission.ADMIN));
+        if (guards.contains(ADMIN)
+                || (guards.contains(CLUSTER_STATUS)
+                        && (!Requests.userNames(ctx).isEmpty()
+                                || permissions.find(ctx).isPresent()))) {
+            AccessControl.rejectIfDenied(permissions.require(ctx).checkForAllGroups(Permission.ADMIN));
         }
         if (guards.contains(CORS) && cors.isEnabled()) {
             if (csrf.isCrossOrigin(ctx)) {

@@ -15,6 +15,7 @@ import dev.quorumgate.http.pages.view.HealthSummary;
 import dev.quorumgate.http.pages.view.Notice;
 import dev.quorumgate.http.pages.view.PageData;
 import dev.quorumgate.http.pages.view.PageLayout;
+import dev.quorumgate.http.server.LocalPermissions;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
@@ -50,6 +51,7 @@ public final class PageDataLoader {
     private final Readiness readiness;
     private final ClusterInfo cluster;
     private final NodeConfig.Web web;
+    private final LocalPermissions localPermissions;
 
     public PageDataLoader(
             String nodeName, StateReader reader, Readiness readiness, ClusterInfo cluster, NodeConfig.Web web) {
@@ -58,6 +60,7 @@ public final class PageDataLoader {
         this.readiness = readiness;
         this.cluster = cluster;
         this.web = web;
+        this.localPermissions = new LocalPermissions(reader, readiness, cluster);
     }
 
     /** The reason why a page's data may be stale, as a short title and a full sentence. */
@@ -89,7 +92,9 @@ public final class PageDataLoader {
         }
     }
 
-    private record ReadResult(StateView stateView, Optional<StalenessWarning> stalenessWarning) {}
+    /** A state view, and the client's permissions unless this node does not know them. */
+    private record ReadResult(
+            StateView stateView, Optional<Permissions> permissions, Optional<StalenessWarning> stalenessWarning) {}
 
     /**
      * Loads the member reports and a state view, which is stale if a linearizable read fails or times out. The returned
@@ -97,9 +102,11 @@ public final class PageDataLoader {
      * has a rendering permit.
      */
     CompletableFuture<Supplier<LoadedData>> load(Context ctx) {
-        return readStateView().thenCombine(cluster.pollMembers().get(), (read, members) -> () -> {
-            Permissions permissions = Requests.permissions(ctx, read.stateView);
-            StateView stateView = AccessControl.filterByPermission(permissions, read.stateView, Permission.SCRAPE);
+        return readStateView(ctx).thenCombine(cluster.pollMembers().get(), (read, members) -> () -> {
+            // While the permissions are unknown, a page shows only its notices.
+            Permissions permissions = read.permissions.orElse(Permissions.NONE);
+            AccessControl.rejectIfDenied(read.permissions.flatMap(known -> known.checkForAnyGroup(Permission.SCRAPE)));
+            StateView stateView = read.stateView.filterByPermission(permissions, Permission.SCRAPE);
             return new LoadedData(
                     PageData.of(
                             stateView,
@@ -110,15 +117,16 @@ public final class PageDataLoader {
         });
     }
 
-    private CompletableFuture<ReadResult> readStateView() {
+    private CompletableFuture<ReadResult> readStateView(Context ctx) {
         if (cluster.status().get().flatMap(RaftStatus::leader).isEmpty()) {
             return CompletableFuture.completedFuture(
-                    readStaleView(StalenessWarning.noQuorum("This node has no leader.")));
+                    readStaleView(ctx, StalenessWarning.noQuorum("This node has no leader.")));
         }
         return reader.readLinearizable()
-                .thenApply(stateView -> new ReadResult(stateView, Optional.empty()))
+                .thenApply(stateView ->
+                        new ReadResult(stateView, Optional.of(Requests.permissions(ctx, stateView)), Optional.empty()))
                 .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .exceptionally(failure -> readStaleView(toStalenessWarning(Futures.unwrap(failure))));
+                .exceptionally(failure -> readStaleView(ctx, toStalenessWarning(Futures.unwrap(failure))));
     }
 
     private static StalenessWarning toStalenessWarning(Throwable cause) {
@@ -134,10 +142,11 @@ public final class PageDataLoader {
         return StalenessWarning.noQuorum(String.valueOf(cause.getMessage()));
     }
 
-    private ReadResult readStaleView(StalenessWarning staleness) {
+    private ReadResult readStaleView(Context ctx, StalenessWarning staleness) {
         StateView view = reader.latestView();
         return new ReadResult(
                 view,
+                localPermissions.find(ctx),
                 Optional.of(
                         view.isLoaded()
                                 ? staleness
@@ -166,6 +175,7 @@ public final class PageDataLoader {
             List<Alarm> alarms,
             Optional<String> refusalReason) {
         List<Notice> notices = new ArrayList<>();
+
         readiness.fatalError().ifPresent(reason -> notices.add(Notice.error("This node is broken.", reason)));
         notices.addAll(buildStalenessNotices(loaded));
         if (loaded.isUpToDate()) {
@@ -175,7 +185,9 @@ public final class PageDataLoader {
                             : Optional.empty())
                     .ifPresent(reason -> notices.add(Notice.error("Pushes are rejected:", formatAsSentence(reason))));
         }
-        alarms.forEach(alarm -> notices.add(toNotice(alarm)));
+        // An alarm may quote a configuration file, which names all teams.
+        boolean isAdmin = loaded.data.permissions().isAllowedForAll(Permission.ADMIN);
+        alarms.forEach(alarm -> notices.add(toNotice(alarm, isAdmin)));
         return new PageLayout(
                 tab,
                 nodeName,
@@ -219,11 +231,11 @@ public final class PageDataLoader {
                         + ".");
     }
 
-    private static Notice toNotice(Alarm alarm) {
+    private static Notice toNotice(Alarm alarm, boolean isAdmin) {
         return Notice.error(
                 alarm.kind() + " on " + alarm.member() + " since " + DisplayFormat.formatTimeToSecond(alarm.since())
                         + ":",
-                formatAsSentence(alarm.detail()));
+                isAdmin ? formatAsSentence(alarm.detail()) : "For the details, run: quorumgate alarm list");
     }
 
     private static String formatAsSentence(String text) {

@@ -14,6 +14,7 @@ import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.http.json.JobsV2;
 import dev.quorumgate.http.server.JsonResponse;
 import dev.quorumgate.http.server.LinearizableReads;
+import dev.quorumgate.http.server.LocalPermissions;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.state.rules.Permission;
@@ -30,16 +31,19 @@ public final class JobRoutesV2 {
     private final Supplier<CompletableFuture<ClusterView>> memberReports;
     private final DeletionService deletions;
     private final StateReader reader;
+    private final LocalPermissions localPermissions;
 
     public JobRoutesV2(
             LinearizableReads reads,
             Supplier<CompletableFuture<ClusterView>> memberReports,
             DeletionService deletions,
-            StateReader reader) {
+            StateReader reader,
+            LocalPermissions localPermissions) {
         this.reads = reads;
         this.memberReports = memberReports;
         this.deletions = deletions;
         this.reader = reader;
+        this.localPermissions = localPermissions;
     }
 
     public void listJobs(Context ctx) throws InvalidParameterException {
@@ -81,7 +85,7 @@ public final class JobRoutesV2 {
      */
     public void listRefusedPushes(Context ctx) throws InvalidParameterException {
         String job = QueryParameters.of(ctx, "job").singleValue("job").orElse("");
-        Permissions permissions = reads.permissions(ctx);
+        Permissions permissions = localPermissions.require(ctx);
         AccessControl.rejectIfDenied(permissions.checkForAnyGroup(Permission.SCRAPE));
         ctx.future(() -> memberReports
                 .get()

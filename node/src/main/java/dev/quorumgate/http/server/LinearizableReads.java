@@ -7,7 +7,6 @@ import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.state.rules.Permission;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.StateView;
 import io.javalin.http.Context;
 import java.io.IOException;
@@ -67,11 +66,6 @@ public final class LinearizableReads {
         CompletableFuture<CompletableFuture<T>> pendingResult = new CompletableFuture<>();
         return respondUnfiltered(ctx, (view, out) -> pendingResult.complete(mutation.apply(view)))
                 .thenCompose(released -> pendingResult.join());
-    }
-
-    /** Returns the client's permissions according to this node's latest state view, which may be stale. */
-    public Permissions permissions(Context ctx) {
-        return Requests.permissions(ctx, reader.latestView());
     }
 
     private void respondWithinLimits(Context ctx, StateView view, Responder responder) throws IOException {
