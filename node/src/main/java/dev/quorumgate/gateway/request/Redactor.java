@@ -83,17 +83,15 @@ public record Redactor(Permissions permissions) {
     }
 
     private String redactReason(RefusedPush push, boolean hasDetails) {
-        if (push.status() == UNAUTHORIZED || push.status() == RefusalReason.FORBIDDEN.status()) {
-            // The reason may name the sender, who can be any other team's user.
-            String kind = push.status() == UNAUTHORIZED
-                    ? "the client has no valid credentials"
-                    : "the client may not push here";
+        if (push.status() == RefusalReason.FORBIDDEN.status()) {
+            // The reason names the sender, who can be any other team's user.
             return hasDetails && canReadAllGroups()
                     ? push.reason()
-                    : kind + "\nFor the details, run: " + formatCommand("refused", push.key());
+                    : "the client may not push here\nFor the details, run: " + formatCommand("refused", push.key());
         }
-        // A timeout or an outage has nothing to do with the body.
+        // The reason for a failed login, a timeout or an outage quotes nothing that the client has sent.
         return hasDetails
+                        || push.status() == UNAUTHORIZED
                         || push.status() == RefusalReason.TIMEOUT.status()
                         || push.status() >= RefusalReason.UNAVAILABLE.status()
                 ? redactResponse(push.reason())

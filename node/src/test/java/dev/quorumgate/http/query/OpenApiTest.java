@@ -26,6 +26,8 @@ import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Command;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +37,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Goal: {@code openapi.json} describes exactly what the server does.
@@ -78,7 +81,7 @@ class OpenApiTest extends SharedServer {
     }
 
     @Test
-    void describesEveryResponseAndParameter() throws IOException {
+    void describesEveryResponseAndParameter(@TempDir Path directory) throws IOException {
         exerciseGroupQueries();
         exerciseGroupDeletions();
         exerciseSeriesDeletions();
@@ -88,6 +91,7 @@ class OpenApiTest extends SharedServer {
         exerciseTrashEndpoints();
         exerciseStatusEndpoints();
         exerciseApiWithRules();
+        exerciseStartingNode(directory);
 
         assertThat(covered).isEqualTo(documentedCases());
     }
@@ -264,6 +268,7 @@ class OpenApiTest extends SharedServer {
         server.get("/ping/job/backup/start");
         server.post("/ping/job/backup/1", "disk full");
         server.get("/ping/job/backup/start");
+        server.grantAdminToEveryone();
         assertThat(request("GET", "/jobs", "", "", 200).findValues("last_output"))
                 .anyMatch(output -> output.path("text").asText().equals("disk full"));
         server.applyRules("rules: [{match: '{job=\"often\"}', expected_every: 1s, each_group: true},"
@@ -329,6 +334,19 @@ class OpenApiTest extends SharedServer {
         }
         server.status = Optional.empty();
         request("GET", "/cluster", "", "", 200);
+    }
+
+    private void exerciseStartingNode(Path directory) throws IOException {
+        Path users = Files.writeString(
+                directory.resolve("web.yml"),
+                "basic_auth_users: {a: $2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge}");
+        String credentials = "Authorization: Basic " + Base64.getEncoder().encodeToString(Bytes.utf8("a:secret"));
+        try (TestServer starting =
+                TestServer.builder().webConfig(users).starting().start()) {
+            for (String path : List.of("/cluster", "/status", "/refused-pushes")) {
+                validate("GET", path, starting.get(BASE + path, credentials), 503);
+            }
+        }
     }
 
     private void exerciseApiWithRules() throws IOException {
