@@ -111,7 +111,7 @@ public final class RulesFileSync {
             Thread.currentThread().interrupt();
         } catch (Exception e) {
             recordDifference(
-                    "applying it has failed: " + Throwables.getRootCause(e).getMessage(), true);
+                    "applying it has failed\n  " + Throwables.getRootCause(e).getMessage(), true);
         }
     }
 
@@ -146,13 +146,17 @@ public final class RulesFileSync {
         isWaiting = true;
     }
 
-    /** Returns why a new node must not serve clients yet, or empty once the rules of the files apply. */
+    /**
+     * Returns why a new node must not serve clients yet, or empty once the rules of the files apply. Anonymous clients
+     * see the text, so it has only the first line of a reason, which never quotes the rules.
+     */
     public Optional<String> findWaitReason() {
         Difference current = difference;
         return !isWaiting
                 ? Optional.empty()
                 : Optional.of("waiting for the rules in '" + file.path() + "' to apply"
                         + file.problem()
+                                .map(any -> "it is invalid; see 'quorumgate alarm list'")
                                 .or(() -> Optional.ofNullable(current).map(Difference::reason))
                                 .map(reason -> ", because "
                                         + reason.lines().findFirst().orElse(""))
