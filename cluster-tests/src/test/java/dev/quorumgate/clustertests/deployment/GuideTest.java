@@ -113,13 +113,11 @@ class GuideTest {
         rehearsal.runNext(OPERATOR);
         rehearsal.runNext(OPERATOR);
         NodeProcess rehearsalNode = machines.start(OPERATOR, rehearsal.takeCommand());
+        String listGroups = rehearsal.takeCommand();
         rehearsal.assertAllCommandsRun();
         Await.untilAsserted(
                 "the node of the rehearsal serves",
-                () -> assertThat(
-                                machines.run(OPERATOR, "curl -sSf -g 'http://127.0.0.1:23511/metrics?collect[]=pushed'")
-                                        .output())
-                        .contains(sampleLine("etl", 3)));
+                () -> assertThat(machines.run(OPERATOR, listGroups).output()).contains("job=\"etl\""));
         rehearsalNode.kill();
 
         push(machines, "host1", "etl", 9);

@@ -62,6 +62,18 @@ class DataCommandsTest {
     }
 
     @Test
+    void rehearsalStartsOnlyOnLoopback(TestRun run) throws Exception {
+        Path backup = run.directory("backups").resolve("saved.qgb");
+        cli.runChecked("backup", "save", backup);
+
+        Cli.Result restored = Cli.of(run, List.of())
+                .runChecked("backup", "restore", backup.toString(), "--storage.path=" + run.directory("rehearsal"));
+
+        assertThat(restored.out()).contains("--web.listen-address=127.0.0.1:9091");
+        assertThat(restored.err()).contains("To serve clients");
+    }
+
+    @Test
     void rewindsBackupWhoseClusterTimeIsAhead(TestRun run) throws Exception {
         Path saved = run.directory("backups").resolve("saved.qgb");
         Path rewound = saved.resolveSibling("rewound.qgb");

@@ -79,12 +79,14 @@ public final class BackupRestoreCommand extends CliCommand {
                 target.createServiceDirectory();
                 restorer.run();
             }
+            StartCommand startCommand = target.startCommand(restorer::buildServeCommand, !isWithoutRules);
             printReport(BackupReport.of(file, restorer.backupMetadata())
                     .addField("storage_path", Cell.of(target.storage().toString()))
                     .addField("new_node", Cell.of(target.node()))
                     .addField("new_members", Cell.of(restorer.members().toCanonicalString()))
                     .addField("new_cluster_id", Cell.of(restorer.clusterId().toString()))
-                    .addField("start_command", Cell.of(target.startCommand(restorer::buildServeCommand))));
+                    .addField("start_command", Cell.of(startCommand.text())));
+            startCommand.notes().forEach(this::printMessage);
             BackupReport.futureTimeWarning(restorer.backupMetadata()).ifPresent(this::printMessage);
             BackupReport.missingUsersWarning(restorer, target.securityFlags()).ifPresent(this::printMessage);
         } catch (RefusedForSafetyException e) {

@@ -130,16 +130,19 @@ public final class RecoverApplyCommand extends CliCommand {
         ServeCommandLine startCommand = result.restorer()
                 .buildServeCommand(
                         reusableFlags(plan, lastStart, members.findByName(node).orElseThrow()));
+        boolean hasOwnFlags = node.equals(bestNode) && !lastStart.flags().isEmpty();
+        StartCommand printed = StartCommand.of(startCommand, StartCommand.usesNetwork(members), hasOwnFlags);
         Report report = BackupReport.of(result.backupFile(), result.restorer().backupMetadata())
                 .addField("copy", Cell.of(result.archivePath().toString()))
                 .addField(
                         "storage_path", Cell.of(result.restorer().storagePath().toString()))
                 .addField(
                         "new_cluster_id", Cell.of(result.restorer().clusterId().toString()))
-                .addField("start_command", Cell.of(startCommand.toString()));
+                .addField("start_command", Cell.of(printed.text()));
         addPeerRestoreCommands(report, result.restorer());
         RecoveryReport.addSkippedCommands(report, faults);
         printReport(report);
+        printed.notes().forEach(this::printMessage);
         if (!faults.isEmpty()) {
             printMessage("the listed commands were skipped. The same request can stop the new cluster,"
                     + " so stop the client that sent it before you start the nodes");

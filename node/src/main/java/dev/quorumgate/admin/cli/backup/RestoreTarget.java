@@ -62,12 +62,19 @@ record RestoreTarget(Path storage, String node, Optional<InitialMembers> members
 
     /**
      * Returns the command that starts the restored node. A node that is started manually next to the systemd service
-     * serves the same data, so it inherits the service's security flags.
+     * serves the same data, so it inherits the service's security flags. Only a cluster on the network that has its
+     * rules and a web configuration is meant for clients; anything else may be a rehearsal.
      */
-    String startCommand(UnaryOperator<ServeCommandLine> withMembership) {
-        return owningService().isPresent()
-                ? "sudo systemctl start quorumgate"
-                : withMembership.apply(new ServeCommandLine(securityFlags())).toString();
+    StartCommand startCommand(UnaryOperator<ServeCommandLine> withMembership, boolean keepsRules) {
+        if (owningService().isPresent()) {
+            return StartCommand.SERVICE;
+        }
+        ServeCommandLine flags = withMembership.apply(new ServeCommandLine(securityFlags()));
+        boolean usesNetwork = members.filter(StartCommand::usesNetwork).isPresent();
+        return StartCommand.of(
+                flags,
+                usesNetwork,
+                usesNetwork && keepsRules && flags.findValue("web.config.file").isPresent());
     }
 
     /**

@@ -13,6 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class RestoreTargetTest {
@@ -29,7 +30,7 @@ class RestoreTargetTest {
 
         assertThat(target.node()).isEqualTo("b");
         assertThat(target.members().orElseThrow().members()).hasSize(2);
-        assertThat(target.startCommand(line -> line)).isEqualTo("sudo systemctl start quorumgate");
+        assertThat(target.startCommand(line -> line, true).text()).isEqualTo("sudo systemctl start quorumgate");
         assertThat(target.requiredServiceChanges()).isEmpty();
     }
 
@@ -47,7 +48,34 @@ class RestoreTargetTest {
 
         assertThat(target.node()).isEqualTo("n1");
         assertThat(target.members()).isEmpty();
-        assertThat(target.startCommand(line -> line)).contains("--cluster.tls-dir=/tls", "--web.config.file=/web.yml");
+        assertThat(target.startCommand(line -> line, true).text())
+                .contains("--cluster.tls-dir=/tls", "--web.config.file=/web.yml");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--web.config.file=/web.yml, n1=host1, true, false",
+        "--web.config.file=/web.yml, n1=host1, false, true",
+        "--web.config.file=/web.yml, n1=127.0.0.1:7000, true, true",
+        "--web.config.file=/web.yml, '', true, true",
+        "'', n1=host1, true, true",
+        "'', '', true, true"
+    })
+    void startCommandServesNetworkOnlyForProtectedCluster(
+            String flags, String members, boolean keepsRules, boolean isLoopback) throws IOException {
+        StartCommand command = resolveTarget(flags, "/other", members).startCommand(line -> line, keepsRules);
+
+        assertThat(command.text().contains("--web.listen-address=127.0.0.1:9091"))
+                .isEqualTo(isLoopback);
+        assertThat(command.notes().toString().contains("To serve clients")).isEqualTo(isLoopback);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', n1=host1, true", "--cluster.tls-dir=/tls, n1=host1, false", "'', n1=localhost, false"})
+    void startCommandAsksForCertificateOfNetworkMember(String flags, String members, boolean asks) throws IOException {
+        StartCommand command = resolveTarget(flags, "/other", members).startCommand(line -> line, true);
+
+        assertThat(command.text().contains("--cluster.tls-dir=TLS_DIR")).isEqualTo(asks);
     }
 
     @Test
