@@ -118,6 +118,19 @@ class MaintainerScriptsTest {
     }
 
     @Test
+    void preparesTakeoverBeforeFirstStartAndInstallsEvenIfThatFails() throws Exception {
+        createEmptyFile("etc/default/prometheus-pushgateway");
+        writeStub("prepare-takeover", "exit 1");
+        Files.createSymbolicLink(
+                Files.createDirectories(root.resolve("usr/lib/quorumgate")).resolve("prepare-takeover"),
+                programs.resolve("prepare-takeover"));
+
+        assertThat(runAndCaptureCalls("postinst", "configure", ""))
+                .containsSubsequence("prepare-takeover --install", "deb-systemd-invoke start quorumgate.service");
+        assertThat(runAndCaptureCalls("postinst", "configure", "0.2.0")).doesNotContain("prepare-takeover --install");
+    }
+
+    @Test
     void installsWithoutRunningSystemd() throws Exception {
         Files.delete(root.resolve("run/systemd/system"));
 

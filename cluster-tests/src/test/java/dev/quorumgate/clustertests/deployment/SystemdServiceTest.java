@@ -534,6 +534,41 @@ class SystemdServiceTest {
     }
 
     @Test
+    void takeoverKeepsPushgatewaysAddressAndPasswords(TestRun run) throws Exception {
+        Machines machines = Machines.create(run);
+        machines.upload(DebianPackage.ofThisBuild(), "host1");
+        String curl = "curl -sSf --retry 60 --retry-delay 1 --retry-connrefused -u batch:secret ";
+        machines.runChecked("host1", """
+                set -e
+                sudo apt install prometheus-pushgateway
+                sudo install -D -m 640 -g prometheus /dev/stdin /etc/prometheus/web.yml <<'END'
+                basic_auth_users: {batch: $2y$04$UDkUrO2p3Sv.CQsvIVsOB.FmtxwFewtJGvLM1sjdbi.fd6YYVVRlC}
+                END
+                echo 'ARGS="--web.listen-address=127.0.0.1:9091 --web.config.file=/etc/prometheus/web.yml"' |
+                  sudo tee /etc/default/prometheus-pushgateway
+                sudo systemctl restart prometheus-pushgateway""");
+        machines.runChecked("host1", "echo 'old 1' | " + curl + "--data-binary @- 127.0.0.1:9091/metrics/job/old");
+
+        assertThat(machines.runChecked("host1", "sudo apt install ./quorumgate_*.deb"))
+                .contains("/etc/prometheus/web.yml", "Correct them before you stop the Pushgateway");
+        machines.runChecked(
+                "host1",
+                "sudo chgrp quorumgate /etc/prometheus/web.yml && sudo systemctl disable --now prometheus-pushgateway");
+
+        for (int start = 0; start < 2; start++) {
+            machines.runChecked("host1", "sudo systemctl restart quorumgate");
+            assertThat(machines.runChecked("host1", curl + "127.0.0.1:9091/metrics"))
+                    .contains("old{instance=\"\",job=\"old\"} 1", "quorumgate_");
+            assertThat(machines.run("host1", "curl -sSf 127.0.0.1:9091/metrics").output())
+                    .contains("401");
+            for (String port : List.of("9091", "9191", "9192")) {
+                assertThat(machines.run("host2", "curl -sS host1:" + port).output())
+                        .containsIgnoringCase("connect to");
+            }
+        }
+    }
+
+    @Test
     void growsFromOneNodeToThreeWithoutDataLoss(TestRun run) throws Exception {
         Machines machines = Machines.create(run);
         DocumentedCluster cluster = new DocumentedCluster(machines, DebianPackage.ofThisBuild());
