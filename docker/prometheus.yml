@@ -11,6 +11,7 @@ rule_files: [monitoring/alerts.yml]
 
 # If the nodes ask for a password, add this to both jobs. With access rules, the user needs the permission "scrape" without a match.
 #   basic_auth: {username: prometheus, password_file: /etc/prometheus/quorumgate.password}
+# The commented lines at the end of each job are for TLS in compose.yaml; see docs/install.md.
 scrape_configs:
   # The pushed metrics, from any node that the load balancer chooses, because all nodes expose the same.
   # honor_labels keeps the pushed labels job and instance.
@@ -23,6 +24,8 @@ scrape_configs:
     # always_scrape_classic_histograms: true    # Prometheus 3.0 or newer; keeps the classic buckets
     static_configs:
       - targets: [balancer:9091]
+    #tls scheme: https
+    #tls tls_config: {ca_file: gateway-ca.crt, server_name: gateway}
 
   # The metrics of each node about itself. Through the load balancer, these counters would seem to be reset.
   - job_name: quorumgate
@@ -31,3 +34,5 @@ scrape_configs:
       collect[]: [node]
     static_configs:
       - targets: [quorumgate-1:9091, quorumgate-2:9091, quorumgate-3:9091]
+    #tls scheme: https
+    #tls tls_config: {ca_file: nodes/ca.crt}

@@ -2,7 +2,6 @@ package dev.quorumgate.clustertests.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -163,7 +163,7 @@ class ClusterLifecycleTest {
         }
 
         void drainAndRestart(ClusterNode node, ClusterNode successor) throws Exception {
-            cluster.cli().runChecked("drain", node.name());
+            compose.execChecked("drain", node.name());
             assertThat(node.process().stop()).isZero();
             load.awaitMorePushes(PUSHES_EACH_PHASE);
             successor.start();
@@ -174,17 +174,20 @@ class ClusterLifecycleTest {
             node.kill();
             load.awaitMorePushes(PUSHES_EACH_PHASE);
             ClusterNode successor = compose.createReplacement(node);
-            Cli members = cluster.cli(); // only the two running nodes: a joining node does not know the leader
+            // Only the two running nodes: a joining node does not know the leader.
+            String members = cluster.runningNodes().stream()
+                    .map(each -> compose.host(each) + ":9192")
+                    .collect(Collectors.joining(",", "--endpoints=", ""));
             successor.start();
             successor.log().awaitMessage("quorumgate member replace " + node.name());
-            members.runChecked(
-                    "member", "replace", node.name(), compose.formatMember(successor), "--wait=60s", "--timeout=60s");
+            compose.execChecked(
+                    "member", "replace", node.name(), compose.formatMember(successor), "--wait=60s", members);
             awaitRecovery(successor);
         }
 
         void awaitRecovery(ClusterNode node) throws IOException, InterruptedException {
             TestCluster.awaitReady(node);
-            cluster.cli().runChecked("health", "--wait=60s");
+            compose.execChecked("health", "--wait=60s");
         }
 
         /**

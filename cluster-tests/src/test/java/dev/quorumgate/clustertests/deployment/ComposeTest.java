@@ -60,7 +60,7 @@ class ComposeTest {
 
         killAndRestart(cluster.followers().get(0), load, grpc);
         killAndRestart(cluster.leader(), load, grpc);
-        drainStopAndRestart(cluster, cluster.leader(), load);
+        drainStopAndRestart(compose, cluster.leader(), load);
         prometheus.awaitScrapes(SCRAPES_EACH_PHASE);
 
         scenario.stopAndVerify();
@@ -99,7 +99,7 @@ class ComposeTest {
             assertThat(balancer.get("/api/v1/metrics").status()).isEqualTo(200);
         }
         startAndAwaitPushes(killed, load);
-        drainStopAndRestart(cluster, cluster.leader(), load);
+        drainStopAndRestart(compose, cluster.leader(), load);
 
         scenario.stopAndVerify();
     }
@@ -154,8 +154,8 @@ class ComposeTest {
         startAndAwaitPushes(node, load);
     }
 
-    private static void drainStopAndRestart(TestCluster cluster, ClusterNode node, PushLoad load) throws Exception {
-        cluster.cli().runChecked("drain", node.name());
+    private static void drainStopAndRestart(ComposedCluster compose, ClusterNode node, PushLoad load) throws Exception {
+        compose.execChecked("drain", node.name());
         assertThat(node.process().stop()).isZero();
         load.awaitMorePushes(PUSHES_EACH_PHASE);
         startAndAwaitPushes(node, load);

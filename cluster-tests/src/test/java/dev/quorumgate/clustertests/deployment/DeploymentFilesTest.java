@@ -89,6 +89,7 @@ class DeploymentFilesTest {
                 "QUORUMGATE_MAINTENANCE",
                 "QUORUMGATE_ENDPOINTS",
                 "QUORUMGATE_GRPC_",
+                "QUORUMGATE_TLS_DIR",
                 "QUORUMGATE_TLS_CA_FILE",
                 "QUORUMGATE_TLS_CERT_FILE",
                 "QUORUMGATE_TLS_KEY_FILE",

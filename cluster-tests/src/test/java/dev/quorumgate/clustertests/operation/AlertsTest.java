@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Certificates;
-import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Directories;
@@ -119,8 +118,10 @@ class AlertsTest {
         assertThat(monitored.balancer().push("/job/wrong", "m 2\n").status()).isEqualTo(200);
         monitored.awaitFiring(refused);
         for (int i = 0; i < 6; i++) {
-            cluster.cli()
-                    .runChecked("leader", "transfer", cluster.followers().get(0).name());
+            monitored
+                    .compose()
+                    .execChecked(
+                            "leader", "transfer", cluster.followers().get(0).name());
         }
         String changes = "QuorumgateLeaderChanges{job=quorumgate}";
         Await.until(
@@ -163,7 +164,7 @@ class AlertsTest {
         // Heartbeats use a separate connection, on which TCP backoff can last as long again as the partition did. The
         // node may lose its leader once more in that time.
         monitored.assertAllAlertsResolve();
-        cluster.cli().runChecked("health", "--wait=60s");
+        compose.execChecked("health", "--wait=60s");
         scenario.stopAndVerify();
 
         long quorumLossMillis = System.currentTimeMillis();
@@ -236,9 +237,8 @@ class AlertsTest {
         WrongValue.restartWithWrongValue(run, divergedNode);
         divergedNode.log().awaitMessage("alarm=DIVERGED");
         MonitoredCluster monitored = MonitoredCluster.start(compose, AlertRules.load());
-        Cli cli = cluster.cli();
 
-        cli.runChecked("snapshot", "create");
+        compose.execChecked("snapshot", "create");
         Path table = FileCorruption.findNewestFile(corruptNode.storage().resolve("raft"), ".*\\.sst");
         FileCorruption.invertByte(table, Files.size(table) / 3);
         // A dangling link in place of the store makes the repair fail.
@@ -246,7 +246,7 @@ class AlertsTest {
         Directories.delete(store);
         Files.createSymbolicLink(store, Path.of("missing"));
         String file = run.directory("backups").resolve("all.qgb").toString();
-        assertThat(cli.run("backup", "save", file, "--from=" + corruptNode.name())
+        assertThat(compose.exec("backup", "save", file, "--from=" + corruptNode.name())
                         .exitCode())
                 .isNotZero();
 

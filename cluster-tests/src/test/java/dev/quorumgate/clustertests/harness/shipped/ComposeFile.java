@@ -19,10 +19,19 @@ public final class ComposeFile {
 
     /** A Compose service definition. Volumes have the form {@code FROM:TO}. */
     public record Service(
-            String name, String image, List<String> command, Map<String, String> environment, List<String> volumes) {}
+            String name,
+            List<String> entrypoint,
+            List<String> command,
+            Map<String, String> environment,
+            List<String> volumes,
+            List<String> ports) {}
 
     public static ComposeFile read() throws IOException {
-        return new ComposeFile(new Yaml().load(Files.readString(path())));
+        return read(path());
+    }
+
+    static ComposeFile read(Path file) throws IOException {
+        return new ComposeFile(new Yaml().load(Files.readString(file)));
     }
 
     public static Path path() {
@@ -47,10 +56,11 @@ public final class ComposeFile {
                 .forEach((variable, value) -> environment.put(variable, String.valueOf(value)));
         return new Service(
                 name,
-                String.valueOf(definition.get("image")),
+                readStringList(definition, "entrypoint"),
                 readStringList(definition, "command"),
                 environment,
-                readStringList(definition, "volumes"));
+                readStringList(definition, "volumes"),
+                readStringList(definition, "ports"));
     }
 
     private static Map<String, Object> readMap(Map<String, Object> parent, String key) {
@@ -64,6 +74,6 @@ public final class ComposeFile {
 
     private static List<String> readStringList(Map<String, Object> parent, String key) {
         return ((List<?>) parent.getOrDefault(key, List.of()))
-                .stream().map(String::valueOf).toList();
+                .stream().map(each -> String.valueOf(each).replace("$$", "$")).toList();
     }
 }

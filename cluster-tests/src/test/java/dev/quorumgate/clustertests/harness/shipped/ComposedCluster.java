@@ -3,35 +3,37 @@ package dev.quorumgate.clustertests.harness.shipped;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorumgate.clustertests.harness.Await;
+import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Program;
+import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.machine.NamespaceNetwork;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Runs the services of {@code docker/compose.yaml} as local processes, configured as in that file. Each service has its
  * own network namespace, and resolves the others by service name. The load balancers and Prometheus are Debian's
- * builds, with the configuration files in {@code docker}.
+ * builds. All use a {@link ComposeProject}, which a test may edit.
  */
 public final class ComposedCluster {
     private static final Path DOCKER_DIRECTORY = ComposeFile.path().resolveSibling("");
-    private static final String NODE_IMAGE = "quorumgate";
+    /** The host name of a machine in the same network that has none of the volumes. */
+    private static final String OTHER_HOST = "other";
     /** The host name for nginx, which is not a service in the Compose file. */
     private static final String NGINX = "nginx";
 
@@ -45,7 +47,6 @@ public final class ComposedCluster {
      */
     private static final String ALERTS = "monitoring/alerts.yml";
 
-    private static final String MOUNTED_RULES = "/etc/quorumgate/rules";
     private static final String ETC_PROMETHEUS = "/etc/prometheus/";
 
     private static final String INITIAL_MEMBERS = "QUORUMGATE_CLUSTER_INITIAL_MEMBERS";
@@ -53,24 +54,23 @@ public final class ComposedCluster {
 
     private final TestRun run;
     private final NamespaceNetwork network;
-    private final Map<String, ComposeFile.Service> services;
+    private final ComposeProject project;
     private final Map<String, String> extraEnvironment;
     private final TestCluster cluster;
 
     private ComposedCluster(
             TestRun run,
             NamespaceNetwork network,
-            Map<String, ComposeFile.Service> services,
+            ComposeProject project,
             Program program,
             Map<String, String> extraEnvironment) {
         this.run = run;
         this.network = network;
-        this.services = services;
+        this.project = project;
         this.extraEnvironment = Map.copyOf(extraEnvironment);
         this.cluster = TestCluster.of(
                 run.cluster().network(network),
-                services.values().stream()
-                        .filter(service -> service.image().equals(NODE_IMAGE))
+                nodeServices()
                         .map(service -> createNode(
                                 service,
                                 nodeNameOf(service),
@@ -96,20 +96,76 @@ public final class ComposedCluster {
      */
     public static ComposedCluster create(TestRun run, Program program, Map<String, String> extraEnvironment)
             throws IOException, InterruptedException {
-        Map<String, ComposeFile.Service> services = ComposeFile.read().services();
+        return create(run, ComposeProject.copyOf(run, DOCKER_DIRECTORY), program, extraEnvironment);
+    }
+
+    /** Creates the nodes of the given project without starting them. */
+    public static ComposedCluster create(
+            TestRun run, ComposeProject project, Program program, Map<String, String> extraEnvironment)
+            throws IOException, InterruptedException {
         NamespaceNetwork network = NamespaceNetwork.create(run);
-        for (String service : services.keySet()) {
+        for (String service : project.services().keySet()) {
             network.addNode(service);
         }
         network.addNode(NGINX);
+        network.addNode(OTHER_HOST);
         network.publishNames();
-        return new ComposedCluster(run, network, services, program, extraEnvironment);
+        return new ComposedCluster(run, network, project, program, extraEnvironment);
     }
 
-    /** Starts the nodes, and waits until they are ready. */
-    public void startNodes() throws IOException {
+    /** Starts the nodes and the service that they depend on, and waits until they are ready. */
+    public void startNodes() throws IOException, InterruptedException {
+        project.runCertificatesService();
         cluster.startAll();
         cluster.awaitAllReady();
+    }
+
+    /**
+     * Does to the nodes what {@code docker compose up} does after their image or definition has changed: it stops all
+     * old containers before it starts the first new one.
+     */
+    public void recreateNodes() throws IOException, InterruptedException {
+        cluster.runningNodes().forEach(node -> node.process().terminate());
+        for (ClusterNode node : cluster.allNodes()) {
+            node.process().awaitExit();
+            createUpgradedNode(node, Program.QUORUMGATE);
+        }
+        startNodes();
+    }
+
+    public ComposeProject project() {
+        return project;
+    }
+
+    /** Runs a CLI command in the container of a running node, as {@code docker compose exec} does. */
+    public Shell.Result exec(String... arguments) throws IOException, InterruptedException {
+        return Shell.run(execCommand(arguments));
+    }
+
+    /** Like {@link #exec}, but returns the output, and throws if the exit code is not 0. */
+    public String execChecked(String... arguments) throws IOException, InterruptedException {
+        return Shell.runChecked(execCommand(arguments));
+    }
+
+    private List<String> execCommand(String... arguments) throws IOException, InterruptedException {
+        ComposeFile.Service service = serviceOf(cluster.runningNodes().get(0));
+        List<String> command = new ArrayList<>(network.commandPrefix(service.name()));
+        command.addAll(project.envCommand(service, service.environment()));
+        command.add("QUORUMGATE_TIMEOUT=" + Cli.TIMEOUT);
+        command.addAll(cluster.cli().buildCommand(arguments));
+        return command;
+    }
+
+    /** Runs a program on another machine in the services' network. */
+    public Shell.Result runOnOtherHost(List<String> program) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(network.commandPrefix(OTHER_HOST));
+        command.addAll(program);
+        return Shell.run(command);
+    }
+
+    private Stream<ComposeFile.Service> nodeServices() {
+        return project.services().values().stream()
+                .filter(service -> service.command().contains("serve"));
     }
 
     private static String nodeNameOf(ComposeFile.Service service) {
@@ -135,13 +191,12 @@ public final class ComposedCluster {
             List<String> flags) {
         NodeAddress address = network.address(service.name());
         List<String> command = new ArrayList<>(network.commandPrefix(service.name()));
-        command.add("env");
-        environment.forEach((variable, value) -> command.add(variable + "="
-                + value.replace(MOUNTED_RULES, DOCKER_DIRECTORY.resolve("rules").toString())));
+        command.addAll(project.envCommand(service, environment));
         extraEnvironment.forEach(
                 (variable, value) -> command.add(variable + "=" + value.replace(NODE, nodeNameOf(service))));
         // The Docker image sets this variable.
         command.add("QUORUMGATE_STORAGE_PATH=" + storage);
+        command.addAll(project.localize(service, service.entrypoint()));
         command.addAll(program.command(run.tempDirectory(processName)));
         command.addAll(service.command().subList(1, service.command().size())); // skip the subcommand
         command.addAll(flags);
@@ -213,8 +268,7 @@ public final class ComposedCluster {
     }
 
     private ComposeFile.Service serviceOf(ClusterNode node) {
-        return services.values().stream()
-                .filter(service -> service.image().equals(NODE_IMAGE))
+        return nodeServices()
                 .filter(service -> nodeNameOf(service).equals(node.name()))
                 .findFirst()
                 .orElseThrow();
@@ -233,45 +287,44 @@ public final class ComposedCluster {
     }
 
     /** Starts HAProxy with {@code docker/haproxy.cfg}, and returns a client for it. */
-    public Gateway startHaProxy() throws IOException, InterruptedException {
-        return startBalancer(
-                BALANCER,
-                Objects.requireNonNull(services.get(BALANCER)).environment(),
-                "haproxy",
-                List.of("-db", "-f", DOCKER_DIRECTORY + "/haproxy.cfg"));
+    public Gateway startHaProxy() throws IOException {
+        launchHaProxy();
+        return awaitBalancer(BALANCER);
+    }
+
+    /** Starts HAProxy without waiting for it. */
+    public NodeProcess launchHaProxy() throws IOException {
+        ComposeFile.Service service = project.service(BALANCER);
+        List<String> command = new ArrayList<>(project.envCommand(service, service.environment()));
+        command.addAll(project.localize(service, service.command()));
+        return launchBalancer(BALANCER, "haproxy", command);
     }
 
     /** Starts nginx with {@code docker/nginx.conf}, and returns a client for it. */
-    public Gateway startNginx() throws IOException, InterruptedException {
-        Path directory = run.directory("nginx");
-        return startBalancer(
+    public Gateway startNginx() throws IOException {
+        String options = "daemon off; pid " + run.directory("nginx").resolve("pid") + ";";
+        launchBalancer(
                 NGINX,
-                Map.of(),
                 "nginx",
-                List.of(
-                        "-c",
-                        DOCKER_DIRECTORY + "/nginx.conf",
-                        "-g",
-                        "daemon off; pid " + directory.resolve("pid") + ";",
-                        "-e",
-                        "stderr"));
+                List.of("nginx", "-c", DOCKER_DIRECTORY + "/nginx.conf", "-g", options, "-e", "stderr"));
+        return awaitBalancer(NGINX);
     }
 
-    private Gateway startBalancer(
-            String machine, Map<String, String> environment, String program, List<String> arguments)
-            throws IOException, InterruptedException {
+    private NodeProcess launchBalancer(String machine, String program, List<String> arguments) throws IOException {
         // Debian installs both balancers here, which is not on every user's PATH.
-        Path executable = Path.of("/usr/sbin", program);
-        assumeTrue(Files.isExecutable(executable), "skipped: the program '" + program + "' is missing");
+        assumeTrue(
+                Files.isExecutable(Path.of("/usr/sbin", program)), "skipped: the program '" + program + "' is missing");
         List<String> command = new ArrayList<>(network.commandPrefix(machine));
-        command.add("env");
-        environment.forEach((variable, value) -> command.add(variable + "=" + value));
-        command.add(executable.toString());
+        command.addAll(List.of("env", "PATH=/usr/sbin:" + System.getenv("PATH")));
         command.addAll(arguments);
-        run.newProcess(program, command).start();
-        Gateway balancer =
-                new Gateway(URI.create("http://" + network.address(machine).http()));
-        Await.until(program + " passes requests on", balancer::isReady);
+        NodeProcess process = run.newProcess(program, command);
+        process.start();
+        return process;
+    }
+
+    private Gateway awaitBalancer(String machine) {
+        Gateway balancer = new Gateway(network.address(machine).httpUri());
+        Await.until(machine + " passes requests on", balancer::isReady);
         return balancer;
     }
 
@@ -286,13 +339,13 @@ public final class ComposedCluster {
     /** Starts Prometheus with the given alert rules, and the given scrape and evaluation interval. */
     public Prometheus startPrometheus(String interval, AlertRules alerts) throws IOException, InterruptedException {
         Path etc = run.directory("prometheus");
-        ComposeFile.Service service = Objects.requireNonNull(services.get("prometheus"));
+        ComposeFile.Service service = project.service("prometheus");
         for (String volume : service.volumes()) {
             String[] parts = volume.split(":", 3);
-            if (parts[0].startsWith("./") && parts[1].startsWith(ETC_PROMETHEUS)) {
+            if (parts[1].startsWith(ETC_PROMETHEUS)) {
                 Path target = etc.resolve(parts[1].substring(ETC_PROMETHEUS.length()));
                 Directories.create(target.resolveSibling(""));
-                Files.copy(DOCKER_DIRECTORY.resolve(parts[0]), target);
+                Files.createSymbolicLink(target, project.path(parts[0]));
             }
         }
         Path configuration = etc.resolve("prometheus.yml");
