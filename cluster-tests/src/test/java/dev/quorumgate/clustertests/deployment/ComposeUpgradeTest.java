@@ -54,7 +54,7 @@ class ComposeUpgradeTest {
 
         ClusterNode first = recreate(compose, cluster.node("n1"));
         addToTotal(cluster.leader());
-        first.log().awaitMessage("TLS");
+        first.log().awaitMessage("it does not speak TLS");
         assertThat(first.gateway().isReady()).isFalse();
 
         recreate(compose, cluster.node("n2"));
