@@ -288,6 +288,7 @@ public final class NodeApi {
     private void registerScrapeRoutes(RoutesConfig routes) {
         ScrapeHandler scrape = new ScrapeHandler(
                 node.reader(),
+                permissions,
                 node.metrics(),
                 node.nodeName(),
                 web,

@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.rules;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Rules;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -95,13 +96,15 @@ public record AccessUserCheck(List<String> users) {
                 "correct the access section, or add the users to basic_auth_users"));
     }
 
-    /** Groups the member names by authentication configuration, in name order. */
+    /** Groups the member names by the description of their authentication, in name order. */
     public static Map<AuthenticationConfig, List<String>> groupMembersByAuth(
             Map<String, AuthenticationConfig> authByMember) {
         Map<AuthenticationConfig, List<String>> members = new LinkedHashMap<>();
-        new TreeMap<>(authByMember)
-                .forEach((name, auth) ->
-                        members.computeIfAbsent(auth, any -> new ArrayList<>()).add(name));
+        Map<String, AuthenticationConfig> firstByDescription = new HashMap<>();
+        new TreeMap<>(authByMember).forEach((name, auth) -> {
+            AuthenticationConfig first = firstByDescription.computeIfAbsent(auth.describe(), any -> auth);
+            members.computeIfAbsent(first, any -> new ArrayList<>()).add(name);
+        });
         return members;
     }
 

@@ -123,7 +123,7 @@ public final class RulesParser {
                 parseEntries(root, RULES, RulesParser::parseRule),
                 parseEntries(root, ACCESS, RulesParser::parseGrant));
         if (root.hasList(ACCESS) && root.readMappings(ACCESS).isEmpty()) {
-            root.reject(ACCESS, "expected at least one user; remove the section to allow everything");
+            root.reject(ACCESS, "expected at least one user; to allow everything, remove the section and pass --yes");
         }
         if (rules.programSize() > REGEX_PROGRAM_SIZE_MAX) {
             root.reject(RULES, "the regular expressions are too large in total; use fewer or simpler ones");

@@ -31,6 +31,12 @@ public final class Challenges {
     /** The age at which an open challenge counts as unanswered. A retry can wait in the queue of a load balancer. */
     static final Duration COUNT_AFTER = Duration.ofSeconds(30);
 
+    /**
+     * How long a forgotten login may answer any challenge. After that, the members have asked for it several times, and
+     * a busy cluster would otherwise never count a challenge.
+     */
+    static final Duration FORGOTTEN_LOGIN_AGE_MAX = Duration.ofSeconds(3);
+
     static final int OPEN_MAX = 500;
     static final int LOGINS_MAX = 10_000;
 
@@ -47,7 +53,7 @@ public final class Challenges {
     /** The open challenges by fingerprint, oldest first. */
     private final Map<Long, Open> open = new LinkedHashMap<>();
 
-    /** The time of the last login by fingerprint, oldest first. */
+    /** The time of the last login by fingerprint, oldest first. Its own lock keeps 401s from delaying pushes. */
     private final Map<Long, Long> logins = new LinkedHashMap<>();
 
     /** The latest time at which a login that is not in {@link #logins} may have happened. */
@@ -76,25 +82,32 @@ public final class Challenges {
         }
     }
 
-    public synchronized void recordLogin(long fingerprint) {
-        logins.remove(fingerprint);
-        logins.put(fingerprint, nanoTime.getAsLong());
-        if (logins.size() > LOGINS_MAX) {
-            Map.Entry<Long, Long> oldest = logins.entrySet().iterator().next();
-            forgottenNanos = oldest.getValue();
-            logins.remove(oldest.getKey());
+    public void recordLogin(long fingerprint) {
+        synchronized (logins) {
+            logins.remove(fingerprint);
+            logins.put(fingerprint, nanoTime.getAsLong());
+            if (logins.size() > LOGINS_MAX) {
+                Map.Entry<Long, Long> oldest = logins.entrySet().iterator().next();
+                forgottenNanos = oldest.getValue();
+                logins.remove(oldest.getKey());
+            }
         }
     }
 
     /**
-     * Returns, for each fingerprint, the nanoseconds for which this node has certainly seen no such login. Unlike
-     * timestamps, ages need no synchronized clocks.
+     * Returns, for each fingerprint, the nanoseconds since this node may last have seen such a login. Unlike timestamps,
+     * ages need no synchronized clocks.
      */
-    public synchronized List<Long> loginAges(List<Long> fingerprints) {
-        long now = nanoTime.getAsLong();
-        return fingerprints.stream()
-                .map(fingerprint -> now - logins.getOrDefault(fingerprint, forgottenNanos))
-                .toList();
+    public List<Long> loginAges(List<Long> fingerprints) {
+        synchronized (logins) {
+            long now = nanoTime.getAsLong();
+            long unknownAge =
+                    now - forgottenNanos <= FORGOTTEN_LOGIN_AGE_MAX.toNanos() ? now - forgottenNanos : Long.MAX_VALUE;
+            return fingerprints.stream()
+                    .map(logins::get)
+                    .map(time -> time == null ? unknownAge : now - time)
+                    .toList();
+        }
     }
 
     /**

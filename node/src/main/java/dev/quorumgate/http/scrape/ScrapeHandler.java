@@ -12,6 +12,7 @@ import dev.quorumgate.gateway.scrape.Compression;
 import dev.quorumgate.gateway.scrape.Scrape;
 import dev.quorumgate.gateway.scrape.ScrapeCache;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
+import dev.quorumgate.http.server.LocalPermissions;
 import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.QueryString;
 import dev.quorumgate.http.server.ReadMemoryBudget;
@@ -61,6 +62,7 @@ public final class ScrapeHandler implements Handler {
     private static final int NODE_SCRAPES_MAX = 20;
 
     private final StateReader reader;
+    private final LocalPermissions localPermissions;
     private final NodeMetrics metrics;
     private final String nodeName;
     private final NodeConfig.Web web;
@@ -78,6 +80,7 @@ public final class ScrapeHandler implements Handler {
      */
     public ScrapeHandler(
             StateReader reader,
+            LocalPermissions localPermissions,
             NodeMetrics metrics,
             String nodeName,
             NodeConfig.Web web,
@@ -87,6 +90,7 @@ public final class ScrapeHandler implements Handler {
         this.memory = memory;
         this.limiter = limiter;
         this.reader = reader;
+        this.localPermissions = localPermissions;
         this.metrics = metrics;
         this.nodeName = nodeName;
         this.web = web;
@@ -103,6 +107,10 @@ public final class ScrapeHandler implements Handler {
         long startNanos = System.nanoTime();
         if (sections.equals(Set.of(NODE))) {
             // Node metrics are not replicated, and operators need them most when there is no quorum.
+            if (!Requests.userNames(ctx).isEmpty()
+                    && !reader.latestView().byKey().isEmpty()) {
+                localPermissions.require(ctx); // they name jobs, which access rules later in the log may hide
+            }
             return CompletableFuture.runAsync(
                     () -> PlainResponse.runUnchecked(() -> authorizeAndSend(ctx, sections, reader.latestView(), false)),
                     Requests.threadPool(ctx));

@@ -31,11 +31,20 @@ public record LocalPermissions(StateReader reader, Readiness readiness, ClusterI
         // Asked first, because startup may complete after the view is read.
         boolean hasStarted = readiness.hasStarted();
         StateView view = reader.latestView();
-        // With a leader, a loaded view is still being replayed. Without one, it is the state from before a restart.
         boolean isKnown = hasStarted
                 || !view.rules().document().access().isEmpty()
                 || (view.isLoaded()
-                        && cluster.status().get().flatMap(RaftStatus::leader).isEmpty());
+                        && cluster.status()
+                                .get()
+                                .filter(LocalPermissions::isLeaderlessVoter)
+                                .isPresent());
         return isKnown ? Optional.of(Requests.permissions(ctx, view)) : Optional.empty();
+    }
+
+    /** Such a node has the state from before its restart. Any other may be in the middle of the log. */
+    private static boolean isLeaderlessVoter(RaftStatus status) {
+        return status.leader().isEmpty()
+                && status.role() != RaftStatus.Role.NON_VOTER
+                && status.role() != RaftStatus.Role.NONE;
     }
 }

@@ -120,10 +120,16 @@ public record WebConfig(
         return new WebConfig(other, http2, headers, rateLimit, passwords, warnings, isLocked);
     }
 
-    /** Returns a locked copy, unless passwords or client certificates keep unknown clients out anyway. */
-    WebConfig lockIfOpen() {
+    /**
+     * Returns a locked copy, unless passwords or client certificates keep unknown clients out anyway.
+     *
+     * @param needsNames true if certificates count only with {@code client_allowed_sans}
+     */
+    WebConfig lockIfOpen(boolean needsNames) {
         boolean isOpen = passwords.isEmpty()
                 && tls.filter(each -> each.clientAuth() == ClientAuth.REQUIRE_AND_VERIFY)
+                        .filter(each ->
+                                !needsNames || !each.clientAllowedNames().isEmpty())
                         .isEmpty();
         return new WebConfig(tls, http2, headers, rateLimit, passwords, warnings, isOpen);
     }

@@ -121,7 +121,8 @@ public final class WebConfigFile implements Closeable {
         }
         if (!errors.isEmpty()) {
             // The file may be an attempt to add the first user, or to restrict client certificates.
-            state = new State(previous.config().lockIfOpen(), previous.tls());
+            boolean concernsNames = errors.toString().contains("client_allowed_sans");
+            state = new State(previous.config().lockIfOpen(concernsNames), previous.tls());
             reloadError = formatErrors(errors, state);
             logger.error(
                     "the web configuration is invalid; the node {}: {}",
@@ -169,7 +170,8 @@ public final class WebConfigFile implements Closeable {
                 errors.add(
                         SourcePosition.startOf(path), "client certificates need TLS; restart the node to turn it on");
             }
-            State next = new State(unchanged.config().lockIfOpen(), previous.tls());
+            State next = new State(
+                    unchanged.config().lockIfOpen(!wanted.clientAllowedNames().isEmpty()), previous.tls());
             logger.error(
                     "the new settings for client certificates are not in effect{}: {}",
                     next.config().isLocked() ? ", so the node rejects all requests" : "",

@@ -76,7 +76,20 @@ class ChallengesTest {
         nanos.addAndGet(1000);
         challenge(-1, "host");
 
+        settleAfter(Duration.ofMillis(Challenges.PERIOD_MILLIS));
         settleAfter(Challenges.COUNT_AFTER);
+
+        assertThat(counted).extracting(RefusedPush::job).containsExactly("job-1");
+    }
+
+    @Test
+    void challengeCountsBesideAThousandOtherLoginsPerSecond() {
+        challenge(-1, "host");
+
+        for (int second = 0; second <= Challenges.COUNT_AFTER.toSeconds(); second++) {
+            IntStream.range(1000 * second, 1000 * (second + 1)).forEach(other::recordLogin);
+            settleAfter(Duration.ofSeconds(1));
+        }
 
         assertThat(counted).extracting(RefusedPush::job).containsExactly("job-1");
     }

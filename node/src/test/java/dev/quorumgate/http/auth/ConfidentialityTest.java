@@ -94,7 +94,8 @@ class ConfidentialityTest {
             "HIDDEN_POINT",
             "203.0.113.");
 
-    private static final List<String> READ_QUERIES = List.of("", "?job=otter-ping", "?collect[]=jobs");
+    private static final List<String> READ_QUERIES =
+            List.of("", "?job=otter-ping", "?collect[]=jobs", "?collect[]=node");
     private static final List<String> WRITE_QUERIES =
             List.of("", "?dry_run=true", "?all=true", "?all=true&dry_run=true", "?job=otter-big");
 
@@ -182,6 +183,7 @@ class ConfidentialityTest {
             assertRulesUnknown(send("otter", "GET", path, ""));
         }
         assertRulesUnknown(send("otter", "POST", "/-/quit", ""));
+        assertRulesUnknown(send("otter", "GET", "/metrics?collect%5B%5D=node", ""));
         assertNoneContains(readEverything("otter"), List.of("zebra", "log.level"));
 
         server.applyRules(ACCESS);
@@ -204,6 +206,10 @@ class ConfidentialityTest {
         assertThat(server.get("/api/v2/status").status())
                 .as("a node that restarts without a quorum uses its stored state")
                 .isEqualTo(200);
+
+        server.status = Optional.of(
+                new RaftStatus(RaftStatus.Role.NON_VOTER, Optional.empty(), 7, 41, 40, -1, TestServer.MEMBERS));
+        assertRulesUnknown(server.get("/api/v2/status"));
     }
 
     private void provokeConflicts() throws IOException {

@@ -104,7 +104,13 @@ class WebConfigFileTest {
         String verified = required + "  client_ca_file: " + TestCertificates.certificate("ca") + "\n";
         String lostKey = verified.replace(TestCertificates.key("ec").toString(), "lost.key");
         return Stream.of(
-                arguments("expected at least one name", verified, verified + "  client_allowed_sans: []", false),
+                arguments("expected at least one name", verified, verified + "  client_allowed_sans: []", true),
+                arguments(
+                        "expected at least one name",
+                        verified + "  client_allowed_sans: [a]",
+                        verified + "  client_allowed_sans: []",
+                        false),
+                arguments("htttp", verified, verified + "htttp: {}", false),
                 arguments("expected at least one name", tls, verified + "  client_allowed_sans: []", true),
                 arguments("lost.crt", tls, required + "  client_ca_file: lost.crt", true),
                 arguments("client certificates need TLS", "{}", verified, true),

@@ -59,7 +59,7 @@ class RunsModelTest {
     }
 
     private static List<Job> evaluateJobs(StateView view, Instant now) {
-        return JobList.of(new JobEvaluator(view, Permissions.ALL, now), name -> true)
+        return JobList.of(new JobEvaluator(view, Permissions.ALL.withoutDetails(), now), name -> true)
                 .page(0, 10);
     }
 }
