@@ -114,10 +114,10 @@ final class ClusterFlags {
         errors.add(
                 Flag.CLUSTER_TLS_DIR,
                 "required, because anyone who can reach " + String.join(" or ", open)
-                        + " could read and wipe all groups. Create certificates with 'quorumgate tls init' and"
-                        + " 'quorumgate tls node " + hosts + "', and give each node its directory. To run without them,"
-                        + " as a member of a cluster that has none, set " + Flag.CLUSTER_INSECURE + " or "
-                        + Flag.CLUSTER_INSECURE.environmentVariable() + "=true");
+                        + " could read and wipe all groups. To upgrade or join a cluster that has no certificates, set "
+                        + Flag.CLUSTER_INSECURE + " or " + Flag.CLUSTER_INSECURE.environmentVariable()
+                        + "=true. Otherwise run 'quorumgate tls init' and 'quorumgate tls node " + hosts
+                        + "', and give each node its directory");
     }
 
     /** Returns the admin port without reading the data directory. */

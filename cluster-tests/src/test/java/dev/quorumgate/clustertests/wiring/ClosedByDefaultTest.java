@@ -169,7 +169,7 @@ class ClosedByDefaultTest {
         restored.start();
 
         Nodes.awaitAlarm(restored, Alarm.Kind.BAD_CONFIG);
-        restored.log().awaitMessage("keep it, or write: access: [{user: '*', may: admin}]");
+        restored.log().awaitMessage("only if you want that effect, write: access: [{user: '*', may: admin}]");
         Await.untilAsserted(
                 "readiness gives the reason, but names no job",
                 () -> assertThat(restored.gateway().get("/-/ready").text())
@@ -203,7 +203,9 @@ class ClosedByDefaultTest {
         String spec = cluster.memberSpec(joining);
 
         for (Cli.Result refused : List.of(
-                cli.run("member", "add", spec, "--wait=60s"), cli.run("member", "replace", "n1", spec, "--wait=60s"))) {
+                cli.run("member", "add", spec, "--wait=60s"),
+                cli.run("member", "add", spec, "--dry-run"),
+                cli.run("member", "replace", "n1", spec, "--wait=60s"))) {
             assertThat(refused.exitCode()).as("%s", refused).isEqualTo(REFUSED);
             assertThat(refused.err()).contains("n2 would serve all groups without basic auth");
         }

@@ -94,7 +94,7 @@ final class RulesCalls {
             throw new UnsafeOperationException(
                     "nothing was changed, because " + e.getMessage(),
                     Optional.empty(),
-                    "start from the output of 'rules get', or confirm the change with --yes",
+                    "correct the file, or confirm these effects with --yes",
                     false);
         }
     }
@@ -124,7 +124,8 @@ final class RulesCalls {
         }
         addPreview(RulesPreview.of(view, rules, Instant.now()), reply);
         List<Omission> omissions = Omission.findAll(view, rules);
-        omissions.forEach(omission -> reply.addOmissions(omission.subject()).addWarnings(omission.describe()));
+        omissions.forEach(omission -> reply.addOmissions(omission.subject())
+                .addWarnings(request.getConfirmOmissions() ? omission.describeEffect() : omission.describe()));
         addWarningsAndLockout(view.rules().document(), rules, deadline, reply);
         reply.addAllWarnings(IneffectiveSettings.findWarnings(rules, view))
                 .addAllWarnings(UnmonitoredJobs.findWarnings(rules, view))

@@ -156,10 +156,10 @@ public final class RulesFileSync {
                 ? Optional.empty()
                 : Optional.of("waiting for the rules in '" + file.path() + "' to apply"
                         + file.problem()
-                                .map(any -> "it is invalid; see 'quorumgate alarm list'")
+                                .map(any -> "it is invalid")
                                 .or(() -> Optional.ofNullable(current).map(Difference::reason))
                                 .map(reason -> ", because "
-                                        + reason.lines().findFirst().orElse(""))
+                                        + reason.lines().findFirst().orElse("") + "; see 'quorumgate alarm list'")
                                 .orElse(""));
     }
 
@@ -208,7 +208,7 @@ public final class RulesFileSync {
     }
 
     private String describe(Difference current) {
-        return "--rules.file: '" + file.path() + "' is not in effect, because " + current.reason.replace("\n  ", ": ");
+        return "--rules.file: '" + file.path() + "' is not in effect, because " + current.reason.replace("\n  ", " | ");
     }
 
     private static String describeFiles(ClusterView members, RulesFile.Content own) {

@@ -91,8 +91,13 @@ public record Omission(String subject, String consequence, String placement, Str
                 || aggregation.gauges().containsKey(Aggregation.OTHER_GAUGES);
     }
 
+    public String describeEffect() {
+        return "without " + subject + ", " + consequence;
+    }
+
     /** Returns one line that names the omission and its remedies. */
     public String describe() {
-        return "without " + subject + ", " + consequence + "; keep it, or " + placement + ": " + explicitForm;
+        return describeEffect() + ". Copy it from 'rules get'; or, only if you want that effect, " + placement + ": "
+                + explicitForm;
     }
 }

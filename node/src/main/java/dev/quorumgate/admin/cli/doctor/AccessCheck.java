@@ -63,7 +63,10 @@ final class AccessCheck {
             findings.addWarning(
                     ACCESS,
                     "cluster",
-                    "the members identify clients differently: " + summary,
+                    "the members identify clients differently: " + summary
+                            + (membersByAuth.keySet().stream().allMatch(AuthenticationConfig::identifiesClients)
+                                    ? ""
+                                    : "; a member without users serves all groups to everybody"),
                     "give all nodes the same users and the same client_auth_type in --web.config.file");
         } else {
             findings.addOk(

@@ -67,6 +67,7 @@ public final class MembershipCalls {
                 "adding " + requested.getName(), before, before.withNonVoter(placeholder), Optional.empty());
         out.send(nodeFinder.buildWaitingProgress(requested, before.allMembers(), quorum, request.getDryRun()));
         if (request.getDryRun()) {
+            opennessCheck.previewIfWaiting(nodeFinder.find(requested), deadline);
             return;
         }
         JoiningNode joiningNode =

@@ -4,6 +4,7 @@ import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.MemberPoll;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.MemberUnreachableException;
 import dev.quorumgate.cluster.model.NodeReport;
@@ -58,6 +59,14 @@ public final class OpennessCheck {
                     Optional.empty(),
                     "restart " + node.name() + " with the members' --web.config.file",
                     false);
+        }
+    }
+
+    /** Makes the check for a dry run, which does not wait for the node. */
+    void previewIfWaiting(Optional<JoiningNode> node, CallDeadline deadline)
+            throws UnsafeOperationException, MemberUnreachableException, InterruptedException {
+        if (node.isPresent()) {
+            requireNoMoreOpen(node.get().node(), deadline);
         }
     }
 

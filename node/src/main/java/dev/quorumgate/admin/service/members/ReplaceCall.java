@@ -86,6 +86,7 @@ final class ReplaceCall {
             out.send(nodeFinder.buildWaitingProgress(requested, before.allMembers(), quorum, request.getDryRun()));
         }
         if (request.getDryRun()) {
+            opennessCheck.previewIfWaiting(nodeFinder.find(requested), deadline);
             return;
         }
         Member newMember = alreadyAdded.isPresent()
