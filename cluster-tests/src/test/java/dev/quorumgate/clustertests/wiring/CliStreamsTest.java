@@ -38,7 +38,7 @@ import picocli.CommandLine;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CliStreamsTest {
     /**
-     * Every command, in an order in which it has something to print. Those that need a second member or a stopped node
+     * Every command, in an order in which it has something to print. Those that need a second member, a stopped node or a pod
      * print their help, and {@code rules edit} needs an editor.
      */
     private static final List<String> COMMANDS = """
@@ -87,6 +87,7 @@ class CliStreamsTest {
             tls operator ann --dir=DIR/tls
             tls renew --dir=DIR/tls
             tls list --dir=DIR/tls
+            tls kubernetes --help
             completion bash
             version""".lines().toList();
 

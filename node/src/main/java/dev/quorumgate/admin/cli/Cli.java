@@ -48,6 +48,7 @@ import dev.quorumgate.admin.cli.status.StatusCommand;
 import dev.quorumgate.admin.cli.status.VerifyCommand;
 import dev.quorumgate.admin.cli.status.VersionCommand;
 import dev.quorumgate.admin.cli.tls.TlsInitCommand;
+import dev.quorumgate.admin.cli.tls.TlsKubernetesCommand;
 import dev.quorumgate.admin.cli.tls.TlsListCommand;
 import dev.quorumgate.admin.cli.tls.TlsNodeCommand;
 import dev.quorumgate.admin.cli.tls.TlsOperatorCommand;
@@ -213,7 +214,8 @@ public final class Cli {
                                 new TlsNodeCommand(),
                                 new TlsOperatorCommand(),
                                 new TlsRenewCommand(),
-                                new TlsListCommand()));
+                                new TlsListCommand(),
+                                new TlsKubernetesCommand()));
             case "doctor" -> new CommandLine(new DoctorCommand());
             case "import" -> new CommandLine(new ImportCommand());
             case "version" -> new CommandLine(new VersionCommand());

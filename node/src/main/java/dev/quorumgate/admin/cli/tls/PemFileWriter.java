@@ -21,16 +21,29 @@ final class PemFileWriter {
 
     /** Writes a private key to a new file that only its owner can access. Fails if the file exists. */
     static void createKeyFile(Path file, PrivateKey key) throws IOException {
-        writeAtomically(file, encodePem("PRIVATE KEY", key.getEncoded()), "rw-------");
+        writeAtomically(file, encode(key), "rw-------");
+    }
+
+    /** Creates or replaces a file that only its owner can access. */
+    static void replacePrivateFile(Path file, String pem) throws IOException {
+        writeAtomically(file, pem, "rw-------", StandardCopyOption.ATOMIC_MOVE);
     }
 
     static void writeCertificates(Path file, List<X509Certificate> certificates)
             throws IOException, CertificateException {
         StringBuilder text = new StringBuilder();
         for (X509Certificate certificate : certificates) {
-            text.append(encodePem("CERTIFICATE", certificate.getEncoded()));
+            text.append(encode(certificate));
         }
         writeAtomically(file, text.toString(), "rw-r--r--", StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    static String encode(PrivateKey key) throws IOException {
+        return encodePem("PRIVATE KEY", key.getEncoded());
+    }
+
+    static String encode(X509Certificate certificate) throws IOException, CertificateException {
+        return encodePem("CERTIFICATE", certificate.getEncoded());
     }
 
     private static String encodePem(String type, byte[] content) throws IOException {

@@ -7,12 +7,12 @@ import java.time.Duration;
 import java.time.Instant;
 import picocli.CommandLine.Option;
 
-/** Base class for the {@code tls} commands, which operate on a CA directory. */
+/** Base class for the {@code tls} commands that operate on a CA directory. */
 abstract class TlsCommand extends CliCommand {
     static final String DAYS_HELP = "Validity period in days. Default: ${DEFAULT-VALUE}.";
+    static final int DAYS_MAX = 36_500;
 
     private static final Path DEFAULT_DIRECTORY = Path.of("tls");
-    private static final int DAYS_MAX = 36_500;
 
     @Option(names = "--dir", paramLabel = "DIR", description = "CA directory. Default: ./tls.", order = 80)
     private Path directory = DEFAULT_DIRECTORY;
