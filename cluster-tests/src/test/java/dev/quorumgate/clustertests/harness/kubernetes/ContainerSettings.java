@@ -30,6 +30,13 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
         return Path.of("pods", name(pod)).toAbsolutePath();
     }
 
+    /** Returns the runtime's directory. An init container has its own, so that "kubectl exec" never enters it. */
+    Path runtimeDirectory() {
+        return objectList(objectAt(pod, "spec"), "initContainers").contains(container)
+                ? directory().resolve("init")
+                : directory();
+    }
+
     String namespace() {
         return stringField(objectAt(pod, "metadata"), "namespace");
     }
@@ -79,7 +86,7 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
         settings.forEach((key, values) -> lines.add(values.stream()
                 .map(value -> "'" + value.replace("'", "'\\''") + "'")
                 .collect(Collectors.joining(" ", key + "=(", ")"))));
-        Files.write(Files.createDirectories(directory()).resolve("settings"), lines);
+        Files.write(Files.createDirectories(runtimeDirectory()).resolve("settings"), lines);
     }
 
     private List<String> buildCommand() {
@@ -95,7 +102,13 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
     }
 
     private List<String> buildEnvironment() throws IOException, InterruptedException {
-        Map<String, String> variables = new TreeMap<>(Map.of("PATH", "/usr/local/bin:/usr/sbin:/usr/bin"));
+        Map<String, String> variables = new TreeMap<>(Map.of(
+                "PATH",
+                "/usr/local/bin:/usr/sbin:/usr/bin",
+                "KUBERNETES_SERVICE_HOST",
+                "10.96.0.1",
+                "KUBERNETES_SERVICE_PORT",
+                "443"));
         for (JsonObject source : objectList(container(), "envFrom")) {
             variables.putAll(fetchResourceData("configmaps", stringField(objectAt(source, "configMapRef"), "name")));
         }
@@ -103,10 +116,7 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
             variables.put(
                     stringField(variable, "name"),
                     variable.has("valueFrom")
-                            ? stringField(
-                                    objectAt(pod, "metadata"),
-                                    stringField(objectAt(variable, "valueFrom", "fieldRef"), "fieldPath")
-                                            .replace("metadata.", ""))
+                            ? readField(objectAt(variable, "valueFrom"))
                             : VARIABLE.matcher(stringField(variable, "value"))
                                     .replaceAll(found -> variables.getOrDefault(found.group(1), "")));
         }
@@ -138,6 +148,19 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
         return mounts;
     }
 
+    /** Returns whether each Secret has the items that a volume selects. Until then, Kubernetes starts no container. */
+    boolean canMountVolumes() throws IOException, InterruptedException {
+        for (JsonObject volume : objectList(objectAt(pod, "spec"), "volumes")) {
+            if (volume.has("secret")
+                    && !readSecret(objectAt(volume, "secret"))
+                            .keySet()
+                            .containsAll(selectedKeys(objectAt(volume, "secret")))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     void refreshVolumes() throws IOException, InterruptedException {
         for (JsonObject volume : objectList(objectAt(pod, "spec"), "volumes")) {
             if (volume.has("secret") || volume.has("configMap")) {
@@ -152,9 +175,11 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
         if (volume.has("configMap")) {
             files.putAll(fetchResourceData("configmaps", stringField(objectAt(volume, "configMap"), "name")));
         } else if (volume.has("secret")) {
-            fetchResourceData("secrets", stringField(objectAt(volume, "secret"), "secretName"))
-                    .forEach((file, text) ->
-                            files.put(file, new String(Base64.getDecoder().decode(text), StandardCharsets.UTF_8)));
+            files.putAll(readSecret(objectAt(volume, "secret")));
+        } else if (volume.has("projected")) {
+            for (JsonObject source : objectList(objectAt(volume, "projected"), "sources")) {
+                files.putAll(readProjection(source));
+            }
         }
         for (Map.Entry<String, String> entry : files.entrySet()) {
             Path file = target.resolve(entry.getKey());
@@ -166,6 +191,46 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
             }
         }
         return target;
+    }
+
+    private Map<String, String> readSecret(JsonObject source) throws IOException, InterruptedException {
+        Map<String, String> files = new TreeMap<>(fetchResourceData("secrets", stringField(source, "secretName")));
+        files.replaceAll((file, text) -> new String(Base64.getDecoder().decode(text), StandardCharsets.UTF_8));
+        if (source.has("items")) {
+            files.keySet().retainAll(selectedKeys(source));
+        }
+        return files;
+    }
+
+    private static List<String> selectedKeys(JsonObject source) {
+        return objectList(source, "items").stream()
+                .map(item -> stringField(item, "key"))
+                .toList();
+    }
+
+    private Map<String, String> readProjection(JsonObject source) throws IOException, InterruptedException {
+        if (source.has("configMap")) {
+            return fetchResourceData("configmaps", stringField(objectAt(source, "configMap"), "name"));
+        }
+        if (source.has("downwardAPI")) {
+            return objectList(objectAt(source, "downwardAPI"), "items").stream()
+                    .collect(Collectors.toMap(item -> stringField(item, "path"), this::readField));
+        }
+        String account = stringField(objectAt(pod, "spec"), "serviceAccountName");
+        JsonObject request = ApiServer.send(
+                "POST", "namespaces/" + namespace() + "/serviceaccounts/" + account + "/token", "{spec: {}}");
+        // After an uninstall, the account is gone before its pods.
+        return request.get("status").isJsonObject()
+                ? Map.of(
+                        stringField(objectAt(source, "serviceAccountToken"), "path"),
+                        stringField(objectAt(request, "status"), "token"))
+                : Map.of();
+    }
+
+    private String readField(JsonObject source) {
+        return stringField(
+                objectAt(pod, "metadata"),
+                stringField(objectAt(source, "fieldRef"), "fieldPath").replace("metadata.", ""));
     }
 
     private Map<String, String> fetchResourceData(String kind, String name) throws IOException, InterruptedException {

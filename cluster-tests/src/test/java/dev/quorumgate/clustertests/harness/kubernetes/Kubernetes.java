@@ -121,6 +121,11 @@ public final class Kubernetes {
         }
     }
 
+    /** Builds and pushes the image of this checkout, as the guide does. */
+    public void pushImage() throws IOException, InterruptedException {
+        run(String.join(" && ", guideCommands("Install").subList(0, 2)));
+    }
+
     /** Changes values of the Helm release, and returns Helm's output. */
     public String helmUpgrade(String options) throws IOException, InterruptedException {
         return run("helm upgrade quorumgate docker/helm/quorumgate --reuse-values " + options);

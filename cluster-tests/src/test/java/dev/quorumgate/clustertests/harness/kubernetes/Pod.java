@@ -7,6 +7,7 @@ import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectAt;
 import static dev.quorumgate.clustertests.harness.shipped.Manifest.objectList;
 
 import com.google.gson.JsonObject;
+import dev.quorumgate.clustertests.harness.Shell;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,7 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Simulates the lifecycle of a pod. After the init containers, the first container is started, probed for readiness,
+ * Simulates the lifecycle of a pod. After the init containers, the first container is started, probed for startup and readiness,
  * restarted when it exits, and stopped after its preStop hook.
  */
 final class Pod implements Runnable {
@@ -49,16 +50,8 @@ final class Pod implements Runnable {
         try {
             settings.write();
             startRuntimeCommand("connect", List.of()).waitFor();
-            if (!runInitContainers()) {
-                reportStatus("Pending", "{waiting: {reason: PodInitializing}}", false);
-                deleted.await();
-            } else if (settings.isHaProxy() || Files.exists(settings.imagePath())) {
-                do {
-                    runContainer();
-                } while (!deleted.await(RESTART_SECONDS, TimeUnit.SECONDS));
-            } else {
-                reportStatus("Pending", "{waiting: {reason: ImagePullBackOff}}", false);
-                deleted.await();
+            if (initialize()) {
+                runUntilDeleted();
             }
             startRuntimeCommand("disconnect", List.of()).waitFor();
             ApiServer.send("DELETE", apiPath(), "{gracePeriodSeconds: 0, preconditions: {uid: '%s'}}".formatted(uid()));
@@ -67,11 +60,34 @@ final class Pod implements Runnable {
         }
     }
 
+    /** Retries the mounts and init containers until they succeed. Returns false if the pod is deleted first. */
+    private boolean initialize() throws IOException, InterruptedException {
+        while (!settings.canMountVolumes() || !runInitContainers()) {
+            reportStatus("Pending", "{waiting: {reason: PodInitializing}}", false);
+            if (deleted.await(RESTART_SECONDS, TimeUnit.SECONDS)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void runUntilDeleted() throws IOException, InterruptedException {
+        if (settings.isHaProxy() || Files.exists(settings.imagePath())) {
+            do {
+                runContainer();
+            } while (!deleted.await(RESTART_SECONDS, TimeUnit.SECONDS));
+        } else {
+            reportStatus("Pending", "{waiting: {reason: ImagePullBackOff}}", false);
+            deleted.await();
+        }
+    }
+
     /** Runs each init container once, using the host's programs. Returns true if all succeeded. */
     private boolean runInitContainers() throws IOException, InterruptedException {
         for (JsonObject container : objectList(objectAt(pod, "spec"), "initContainers")) {
-            new ContainerSettings(pod, settings.number(), container).write();
-            if (startRuntimeCommand("run", List.of()).waitFor() != 0) {
+            ContainerSettings init = new ContainerSettings(pod, settings.number(), container);
+            init.write();
+            if (startRuntimeCommand(init, "run", List.of()).waitFor() != 0) {
                 return false;
             }
         }
@@ -86,13 +102,15 @@ final class Pod implements Runnable {
         int threshold = probe.get("failureThreshold").getAsInt();
         int failures = threshold;
         boolean isStopping = false;
+        boolean hasStarted = !settings.container().has("startupProbe");
         while (!process.waitFor(probe.get("periodSeconds").getAsInt(), TimeUnit.SECONDS)) {
             if (deleted.getCount() == 0 && !isStopping) {
                 isStopping = true;
                 new Thread(() -> stop(process)).start();
             }
             boolean wasReady = failures < threshold;
-            failures = passesProbe(probe) ? 0 : failures + 1;
+            hasStarted = hasStarted || passesProbe(objectAt(settings.container(), "startupProbe"));
+            failures = hasStarted && passesProbe(probe) ? 0 : failures + 1;
             if (wasReady != (failures < threshold)) {
                 reportStatus("Running", "{running: {}}", !wasReady);
             }
@@ -119,7 +137,7 @@ final class Pod implements Runnable {
         }
     }
 
-    private boolean passesProbe(JsonObject probe) {
+    private boolean passesProbe(JsonObject probe) throws IOException, InterruptedException {
         JsonObject check = objectAt(probe, probe.has("httpGet") ? "httpGet" : "tcpSocket");
         int port = objectList(settings.container(), "ports").stream()
                 .filter(each -> each.get("name").equals(check.get("port")))
@@ -127,6 +145,12 @@ final class Pod implements Runnable {
                 .orElseThrow()
                 .get("containerPort")
                 .getAsInt();
+        if (stringField(check, "scheme").equals("HTTPS")) {
+            String url = "https://" + address + ":" + port + stringField(check, "path");
+            // A kubelet does not verify the certificate.
+            return Shell.run(List.of("curl", "-fsk", "-m", stringField(probe, "timeoutSeconds"), url))
+                    .succeeded();
+        }
         int millis = 1000 * probe.get("timeoutSeconds").getAsInt();
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(InetAddress.getAllByName(address)[0], port), millis);
@@ -166,8 +190,13 @@ final class Pod implements Runnable {
     }
 
     private Process startRuntimeCommand(String subcommand, List<String> arguments) throws IOException {
+        return startRuntimeCommand(settings, subcommand, arguments);
+    }
+
+    private Process startRuntimeCommand(ContainerSettings container, String subcommand, List<String> arguments)
+            throws IOException {
         List<String> command = new ArrayList<>(
-                List.of("container", subcommand, settings.directory().toString()));
+                List.of("container", subcommand, container.runtimeDirectory().toString()));
         command.addAll(arguments);
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)

@@ -7,6 +7,7 @@ import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +27,9 @@ public final class PushWorkload {
     private static final int PUSHES_MAX = 10_000;
 
     private final Kubernetes cluster;
+    /** The URL of the gateway, after the options that curl needs for it. */
     private final String url;
+
     private final List<String> stored = new CopyOnWriteArrayList<>();
     private final List<String> failed = new CopyOnWriteArrayList<>();
     private final AtomicInteger count = new AtomicInteger();
@@ -36,9 +39,19 @@ public final class PushWorkload {
      * basic auth ignore.
      */
     public PushWorkload(Kubernetes cluster) throws IOException, InterruptedException {
+        this(cluster, "http", "");
+    }
+
+    /** Uses client TLS, and trusts the given CA. */
+    public PushWorkload(Kubernetes cluster, Path ca) throws IOException, InterruptedException {
+        this(cluster, "https", "--cacert " + ca);
+    }
+
+    private PushWorkload(Kubernetes cluster, String scheme, String options) throws IOException, InterruptedException {
         this.cluster = cluster;
-        this.url = "http://batch:change-me@"
-                + cluster.run("kubectl get service quorumgate -o jsonpath={.spec.clusterIP}") + ":9091";
+        this.url = options + " --resolve quorumgate:9091:"
+                + cluster.run("kubectl get service quorumgate -o jsonpath={.spec.clusterIP}") + " " + scheme
+                + "://batch:change-me@quorumgate:9091";
         awaitGateway();
     }
 

@@ -10,6 +10,8 @@ import io.kubernetes.client.openapi.models.V1Deployment;
 import io.kubernetes.client.openapi.models.V1Ingress;
 import io.kubernetes.client.openapi.models.V1NetworkPolicy;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
+import io.kubernetes.client.openapi.models.V1Role;
+import io.kubernetes.client.openapi.models.V1RoleBinding;
 import io.kubernetes.client.openapi.models.V1Secret;
 import io.kubernetes.client.openapi.models.V1Service;
 import io.kubernetes.client.openapi.models.V1ServiceAccount;
@@ -67,6 +69,8 @@ public record Manifest(List<JsonObject> objects) {
                 case "Ingress" -> V1Ingress.validateJsonElement(object);
                 case "NetworkPolicy" -> V1NetworkPolicy.validateJsonElement(object);
                 case "PodDisruptionBudget" -> V1PodDisruptionBudget.validateJsonElement(object);
+                case "Role" -> V1Role.validateJsonElement(object);
+                case "RoleBinding" -> V1RoleBinding.validateJsonElement(object);
                 case "Secret" -> V1Secret.validateJsonElement(object);
                 case "Service" -> V1Service.validateJsonElement(object);
                 case "ServiceAccount" -> V1ServiceAccount.validateJsonElement(object);
