@@ -45,6 +45,9 @@ balancer:
   # A Secret with tls.crt and tls.key, for client TLS. HAProxy reloads the certificate when the Secret changes.
   tls:
     secretName: ""
+    # With client TLS, HAProxy also uses TLS to the Quorumgate pods, unless this is false or clusterTls.insecure is set. See
+    # "Client TLS" in docs/reference/kubernetes.md.
+    # toPods: true
   # The following values work like the top-level values of the same name, but apply to the HAProxy pods.
   resources:
     requests: {cpu: 50m, memory: 64Mi}
@@ -92,14 +95,19 @@ rulesConfigMap:
   key: rules.yml
 
 # Basic auth. Set basicAuthUsers: {NAME: PASSWORD}, or existingSecret: {name: NAME} for a Secret with the key web-config.yaml.
+# To remove both from an installed release, set allowAnonymous: true.
 webConfiguration: {}
 
 # Addresses or CIDR ranges whose X-Forwarded-For header is trusted. See "Client IP addresses" in docs/reference/kubernetes.md.
 trustedProxies: []
 
-# Mutual TLS between members and for the CLI: a Secret with tls.crt, tls.key and ca.crt.
+# Mutual TLS between members and for the CLI. By default, the pods generate their certificates. A change needs a full stop; see
+# "Certificates" in docs/reference/kubernetes.md.
 clusterTls:
+  # Your own Secret with tls.crt, tls.key and ca.crt.
   secretName: ""
+  # No certificates. Whoever reaches the Raft or admin port can read and wipe all groups, without a password.
+  insecure: false
 
 # The heap size is derived from the memory limit, which must be at least 256Mi. The default request is enough for 10,000 groups;
 # raise it if you have more. If you set only a limit, the default request is lowered to fit. If you set only a request, the
@@ -168,6 +176,7 @@ deploymentAnnotations: {}
 podAnnotations: {}
 podLabels: {}
 
+# Generated certificates need an account that no other pod uses, because it can read their key. Without a name, the chart creates one.
 serviceAccount:
   create: false
   name: ""
@@ -266,6 +275,8 @@ serviceMonitor:
   # With balancer.tls, scheme and tlsConfig apply only to the job "pushed".
   scheme: ""
   tlsConfig: {}
+  # With balancer.tls and a monitor in another namespace: a copy of the pods' ca.crt there, as {configMap: {name: NAME, key: ca.crt}}.
+  nodesCa: {}
   additionalLabels: {}
   honorLabels: true
   metricRelabelings: []

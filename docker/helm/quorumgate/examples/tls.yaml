@@ -1,4 +1,4 @@
-# Clients and Prometheus use TLS: https://quorumgate:9091.
+# Clients and Prometheus use TLS: https://quorumgate:9091. So does HAProxy, to the Quorumgate pods.
 #
 #   kubectl create secret tls quorumgate-tls --cert=tls.crt --key=tls.key
 #

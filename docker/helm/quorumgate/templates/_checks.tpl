@@ -1,7 +1,7 @@
 {{/* Refuses values that cannot work, all in one message. Each check below prints one line for each problem. */}}
 {{- define "quorumgate.check" -}}
 {{- $problems := list -}}
-{{- range list "misplaced" "image" "memory" "flags" "volumes" "takeover" "badDay" "updates" "pods" "network" "scrapes" "installed" -}}
+{{- range list "misplaced" "image" "memory" "flags" "volumes" "takeover" "badDay" "updates" "pods" "network" "tls" "scrapes" "installed" "installedTls" -}}
   {{- range include (print "quorumgate.check." .) $ | splitList "\n" -}}
     {{- with trim . }}{{ $problems = append $problems . }}{{ end -}}
   {{- end -}}
@@ -22,7 +22,7 @@ persistence: write persistentVolume
 extraEnv: write extraVars
 env: write extraVars
 podSecurityContext: write securityContext
-rbac: remove it, because Quorumgate does not use the Kubernetes API
+rbac: remove it, because the chart creates the only Role that it needs
 service.annotations: write serviceAnnotations
 service.labels: write serviceLabels
 service.servicePort: write service.port
@@ -100,7 +100,7 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
 {{- end }}
 {{- $taken := list (include "quorumgate.dataVolume" .) }}
 {{- if include "quorumgate.webSecret" . }}{{ $taken = append $taken "web" }}{{ end }}
-{{- if .Values.clusterTls.secretName }}{{ $taken = append $taken "cluster-tls" }}{{ end }}
+{{- if include "quorumgate.certificateSecret" . }}{{ $taken = append $taken "cluster-tls" }}{{ end }}
 {{- range .Values.extraVolumes }}
   {{- if has .name $taken }}
     extraVolumes: the chart has a volume named {{ .name }}; rename your volume and its mounts
@@ -212,7 +212,7 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
   service.targetPort cannot be changed, because the Service routes to HAProxy, not to a sidecar; remove it. Use webConfiguration for basic auth and balancer.tls for TLS. Any other proxy must run in front of the Service
 {{- end }}
 {{- range $key := list "liveness" "readiness" }}
-  {{- if eq "HTTPS" ((((get $.Values $key).probe).httpGet).scheme | toString) }}
+  {{- if and (eq "HTTPS" ((((get $.Values $key).probe).httpGet).scheme | toString)) (not (include "quorumgate.tlsToPods" $)) }}
     {{ $key }}.probe.httpGet.scheme must be HTTP, because HAProxy connects to the pods without TLS; remove tls_server_config from the web configuration, and set balancer.tls.secretName
   {{- end }}
 {{- end }}
@@ -272,6 +272,13 @@ networkPolicy.enabled: 'write networkPolicy.allowAll or networkPolicy.customSele
     {{- if eq "ready" (include "quorumgate.podState" (list $ .)) }}
       replicaCount was {{ $set.spec.replicas }}, and {{ $name }}-{{ . }} is still a member; first run: kubectl exec -n {{ $namespace }} {{ $name }}-0 -- quorumgate member remove {{ $name }}-{{ . }}
     {{- end }}
+  {{- end }}
+  {{- /* "helm upgrade" without the values file would otherwise remove the passwords. */}}
+  {{- $hasWebConfig := or (.Values.webConfiguration).basicAuthUsers (include "quorumgate.hasOwnWebConfig" .) }}
+  {{- $pod := toJson $set.spec.template.spec }}
+  {{- $hadWebConfig := and (contains "/etc/quorumgate/web/web-config" $pod) (not (contains (print $name "-web-tls" | quote) $pod)) }}
+  {{- if and $hadWebConfig (not $hasWebConfig) (not (.Values.webConfiguration).allowAnonymous) }}
+    the release has a webConfiguration, but these values have none, so clients would need no password; pass your values file, or set webConfiguration.allowAnonymous=true
   {{- end }}
   {{- $size := (first $set.spec.volumeClaimTemplates).spec.resources.requests.storage }}
   {{- if ne (include "quorumgate.number" (list "" $size) | float64) (include "quorumgate.number" (list "persistentVolume.size" .Values.persistentVolume.size) | float64) }}

@@ -97,10 +97,29 @@ imagePullSecrets:
 {{- end -}}
 {{- end -}}
 
+{{/* The account of the nodes. Generated certificates need one that other pods do not have. */}}
+{{- define "quorumgate.serviceAccount" -}}
+{{- if .Values.serviceAccount.name -}}
+  {{- .Values.serviceAccount.name -}}
+{{- else if or .Values.serviceAccount.create (include "quorumgate.generatesCertificates" .) -}}
+  {{- include "quorumgate.name" . -}}
+{{- end -}}
+{{- end -}}
+
 {{- define "quorumgate.webSecret" -}}
-{{- with .Values.webConfiguration }}
-{{- if (.existingSecret).name }}{{ .existingSecret.name }}{{ else if .basicAuthUsers }}{{ include "quorumgate.name" $ }}-users{{ end }}
-{{- end }}
+{{- $web := .Values.webConfiguration | default dict -}}
+{{- if ($web.existingSecret).name -}}
+  {{- $web.existingSecret.name -}}
+{{- else if $web.basicAuthUsers -}}
+  {{- include "quorumgate.name" . }}-users
+{{- else if and (include "quorumgate.tlsToPods" .) (not (include "quorumgate.hasOwnWebConfig" .)) -}}
+  {{- include "quorumgate.name" . }}-web-tls
+{{- end -}}
+{{- end -}}
+
+{{/* Not empty if the nodes use a web configuration file that the chart does not write. */}}
+{{- define "quorumgate.hasOwnWebConfig" -}}
+{{- ((.Values.webConfiguration).existingSecret).name | default (include "quorumgate.flag" (list . "web.config.file")) -}}
 {{- end -}}
 
 {{/* The flags in extraArgs, as a JSON object from the name without dashes to the value. */}}
@@ -151,6 +170,7 @@ imagePullSecrets:
 {{- end -}}
 {{- if and $probe.httpGet (has (toString $probe.httpGet.port) (list "http" "9091")) -}}
   {{- $_ := set $probe.httpGet "path" (print (include "quorumgate.routePrefix" (index . 0)) (index . 2)) -}}
+  {{- if include "quorumgate.tlsToPods" (index . 0) }}{{ $_ := set $probe.httpGet "scheme" "HTTPS" }}{{ end -}}
 {{- end -}}
 {{- toYaml $probe -}}
 {{- end -}}

@@ -86,7 +86,7 @@ have other names here, because Helm shares such names between subcharts, and a p
 {{- define "quorumgate.pushgateway.chart" }}{{ .Chart.Name }}-{{ .Chart.Version | replace "+" "_" }}{{ end -}}
 
 {{- define "quorumgate.pushgateway.serviceAccountName" -}}
-{{- .Values.serviceAccount.name | default (ternary (include "quorumgate.name" .) "default" (not (empty .Values.serviceAccount.create))) -}}
+{{- include "quorumgate.serviceAccount" . | default "default" -}}
 {{- end -}}
 
 {{/* Without app.kubernetes.io/name, because the services would select a pod with these labels. */}}

@@ -1,6 +1,9 @@
 {{- $name := include "quorumgate.name" . }}
 {{- $nodes := printf "%s-nodes" $name }}
 {{- $web := include "quorumgate.webSecret" . }}
+{{- $isGenerated := include "quorumgate.generatesCertificates" . }}
+{{- $certificates := include "quorumgate.certificateSecret" . }}
+{{- $isHttps := include "quorumgate.tlsToPods" . }}
 {{- $data := include "quorumgate.dataVolume" . }}
 {{- $takeover := include "quorumgate.takeover" . | fromJson }}
 {{- $backup := .Values.backup | default dict }}
@@ -73,14 +76,23 @@ spec:
   selector:
     matchLabels:
       {{- include "quorumgate.labels" . | nindent 6 }}
+      {{- if $isGenerated }}
+      # A selector is immutable, so Kubernetes rejects a rolling update to or from other certificates, which would split the cluster.
+      quorumgate.dev/certificates: generated
+      {{- end }}
   template:
     metadata:
       labels:
         {{- include "quorumgate.labels" . | nindent 8 }}
+        {{- if $isGenerated }}
+        quorumgate.dev/certificates: generated
+        {{- end }}
         {{- with omit (.Values.podLabels | default dict) "app.kubernetes.io/name" }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-      {{- with .Values.podAnnotations }}
+      {{- /* Without it, "kubectl exec" and "kubectl logs" mention the init container each time. */}}
+      {{- $default := ternary (dict "kubectl.kubernetes.io/default-container" "quorumgate") dict (not (empty $isGenerated)) }}
+      {{- with mergeOverwrite $default (.Values.podAnnotations | default dict) }}
       annotations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -88,8 +100,8 @@ spec:
       # The node does not use the API of Kubernetes, and must not get flags from the names of services.
       automountServiceAccountToken: {{ .Values.automountServiceAccountToken | default false }}
       enableServiceLinks: false
-      {{- if or .Values.serviceAccount.create .Values.serviceAccount.name }}
-      serviceAccountName: {{ .Values.serviceAccount.name | default $name }}
+      {{- with include "quorumgate.serviceAccount" . }}
+      serviceAccountName: {{ . }}
       {{- end }}
       {{- with include "quorumgate.pullSecrets" . | trim }}
       {{- . | nindent 6 }}
@@ -123,9 +135,34 @@ spec:
       affinity:
         {{- . | nindent 8 }}
       {{- end }}
-      {{- with .Values.extraInitContainers }}
+      {{- if or .Values.extraInitContainers $isGenerated }}
       initContainers:
+        {{- with .Values.extraInitContainers }}
         {{- include "quorumgate.containers" (list $ .) | nindent 8 }}
+        {{- end }}
+        {{- if $isGenerated }}
+        # Only this container has a token. It copies the files, because a mounted Secret would stay empty for a minute or two.
+        - name: quorumgate-certificates
+          image: {{ include "quorumgate.image" (list . .Values.image) }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          args:
+            - tls
+            - kubernetes
+            - --secret={{ $certificates }}
+            - --dir=/etc/quorumgate/cluster-tls
+            # As many names as the cluster can have pods.
+            {{- range until 5 }}
+            - {{ $name }}-{{ . }}.{{ $nodes }}
+            {{- end }}
+          resources:
+            {{- include "quorumgate.nodeResources" . | nindent 12 }}
+          securityContext:
+            {{- toYaml .Values.containerSecurityContext | nindent 12 }}
+          volumeMounts:
+            - {name: quorumgate-token, mountPath: /var/run/secrets/kubernetes.io/serviceaccount, readOnly: true}
+            - {name: cluster-tls, mountPath: /etc/quorumgate/cluster-tls}
+            - {name: {{ $tmp | default "quorumgate-tmp" }}, mountPath: /tmp}
+        {{- end }}
       {{- end }}
       containers:
         - name: quorumgate
@@ -151,7 +188,7 @@ spec:
             - {name: QUORUMGATE_STORAGE_PATH, value: {{ .Values.persistentVolume.mountPath }}}
             {{- end }}
             {{- if $web }}
-            - {name: QUORUMGATE_WEB_CONFIG_FILE, value: /etc/quorumgate/web/web-config.yaml}
+            - {name: QUORUMGATE_WEB_CONFIG_FILE, value: /etc/quorumgate/web/web-config{{ if and $isHttps (not ((.Values.webConfiguration).existingSecret).name) }}-tls{{ end }}.yaml}
             {{- end }}
             {{- if $rules }}
             - {name: QUORUMGATE_RULES_FILE, value: {{ print "/etc/quorumgate/rules/" $rulesKey | quote }}}
@@ -167,7 +204,10 @@ spec:
             {{- with .Values.trustedProxies }}
             - {name: QUORUMGATE_WEB_TRUSTED_PROXIES, value: {{ join "," . | quote }}}
             {{- end }}
-            {{- if .Values.clusterTls.secretName }}
+            {{- if (.Values.clusterTls).insecure }}
+            - {name: QUORUMGATE_CLUSTER_INSECURE, value: "true"}
+            {{- end }}
+            {{- if $certificates }}
             - {name: QUORUMGATE_CLUSTER_TLS_CERT_FILE, value: /etc/quorumgate/cluster-tls/tls.crt}
             - {name: QUORUMGATE_CLUSTER_TLS_KEY_FILE, value: /etc/quorumgate/cluster-tls/tls.key}
             - {name: QUORUMGATE_CLUSTER_TLS_CA_FILE, value: /etc/quorumgate/cluster-tls/ca.crt}
@@ -189,7 +229,7 @@ spec:
           {{- if .Values.liveness.enabled }}
           # Restoring a backup takes time, and a pod in maintenance never passes this probe. So it has a day.
           startupProbe:
-            httpGet: {path: "{{ include "quorumgate.routePrefix" . }}/-/healthy?scope=process", port: http}
+            httpGet: {path: "{{ include "quorumgate.routePrefix" . }}/-/healthy?scope=process", port: http{{ if $isHttps }}, scheme: HTTPS{{ end }}}
             periodSeconds: 2
             failureThreshold: 43200
             terminationGracePeriodSeconds: 30
@@ -251,8 +291,8 @@ spec:
             {{- if $rules }}
             - {name: quorumgate-rules, mountPath: /etc/quorumgate/rules}
             {{- end }}
-            {{- if .Values.clusterTls.secretName }}
-            - {name: cluster-tls, mountPath: /etc/quorumgate/cluster-tls}
+            {{- if $certificates }}
+            - {name: cluster-tls, mountPath: /etc/quorumgate/cluster-tls, readOnly: true}
             {{- end }}
             {{- with .Values.extraVolumeMounts }}
             {{- include "quorumgate.mounts" (list $ .) | nindent 12 }}
@@ -275,8 +315,16 @@ spec:
         # Optional, so that a deleted ConfigMap does not keep the pods of a running cluster from restarting.
         - {name: quorumgate-rules, configMap: {name: {{ quote . }}, optional: true}}
         {{- end }}
-        {{- with .Values.clusterTls.secretName }}
-        - {name: cluster-tls, secret: {secretName: {{ . }}}}
+        {{- if $isGenerated }}
+        - {name: cluster-tls, emptyDir: {medium: Memory}}
+        - name: quorumgate-token
+          projected:
+            sources:
+              - serviceAccountToken: {path: token}
+              - configMap: {name: kube-root-ca.crt}
+              - downwardAPI: {items: [{path: namespace, fieldRef: {fieldPath: metadata.namespace}}]}
+        {{- else if $certificates }}
+        - {name: cluster-tls, secret: {secretName: {{ $certificates }}}}
         {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}

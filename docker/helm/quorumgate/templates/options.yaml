@@ -1,10 +1,10 @@
 {{- $name := include "quorumgate.name" . }}
-{{- if .Values.serviceAccount.create }}
+{{- if or .Values.serviceAccount.create (and (include "quorumgate.generatesCertificates" .) (not .Values.serviceAccount.name)) }}
 ---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ .Values.serviceAccount.name | default $name }}
+  name: {{ include "quorumgate.serviceAccount" . }}
   {{- with .Values.namespaceOverride }}
   namespace: {{ . }}
   {{- end }}
@@ -12,24 +12,25 @@ metadata:
     {{- include "quorumgate.objectLabels" (list . .Values.serviceAccountLabels) | nindent 4 }}
 automountServiceAccountToken: {{ .Values.automountServiceAccountToken | default false }}
 {{- end }}
-{{- with .Values.webConfiguration }}
-{{- if and .basicAuthUsers (not (.existingSecret).name) }}
+{{- $web := include "quorumgate.webSecret" . }}
+{{- if and $web (not ((.Values.webConfiguration).existingSecret).name) }}
 ---
 apiVersion: v1
 kind: Secret
 metadata:
-  {{- include "quorumgate.metadata" (list $ "-users") | nindent 2 }}
+  {{- include "quorumgate.metadata" (list . (trimPrefix $name $web)) | nindent 2 }}
   labels:
-    {{- include "quorumgate.objectLabels" (list $) | nindent 4 }}
+    {{- include "quorumgate.objectLabels" (list .) | nindent 4 }}
 stringData:
+  {{- with include "quorumgate.users" . | trim }}
   web-config.yaml: |
-    basic_auth_users:
-      {{- range $user, $password := .basicAuthUsers }}
-      {{- /* htpasswd has a random salt, so tools such as Argo CD would see a change each time. */}}
-      {{- $salt := printf "%s/%s/%s" (include "quorumgate.namespace" $) $name $user | sha256sum | trunc 32 }}
-      {{ $user | quote }}: {{ printf "$sha256$%s$%s" $salt (print $salt $password | sha256sum) | quote }}
-      {{- end }}
-{{- end }}
+    {{- . | nindent 4 }}
+  {{- end }}
+  {{- if include "quorumgate.tlsToPods" . }}
+  # A file of its own, because a pod must keep the protocol of its probes until it is replaced.
+  web-config-tls.yaml: |
+    {{- print (include "quorumgate.tlsServerConfig" .) (include "quorumgate.users" .) | nindent 4 }}
+  {{- end }}
 {{- end }}
 {{- if .Values.ingress.enabled }}
 {{- $ingress := .Values.ingress }}
@@ -72,4 +73,15 @@ spec:
 {{- range .Values.extraManifests }}
 ---
 {{ include "quorumgate.evaluate" (list $ .) }}
+{{- end }}
+
+{{- define "quorumgate.users" }}
+{{- with (.Values.webConfiguration).basicAuthUsers }}
+basic_auth_users:
+  {{- range $user, $password := . }}
+  {{- /* htpasswd has a random salt, so tools such as Argo CD would see a change each time. */}}
+  {{- $salt := printf "%s/%s/%s" (include "quorumgate.namespace" $) (include "quorumgate.name" $) $user | sha256sum | trunc 32 }}
+  {{ $user | quote }}: {{ printf "$sha256$%s$%s" $salt (print $salt $password | sha256sum) | quote }}
+  {{- end }}
+{{- end }}
 {{- end }}

@@ -88,8 +88,20 @@ spec:
       {{- with include "quorumgate.scrape" (list $ $basicAuth) | trim }}
       {{- . | nindent 6 }}
       {{- end }}
+      {{- if include "quorumgate.tlsToPods" . }}
+      scheme: https
+      tlsConfig:
+        serverName: {{ include "quorumgate.certificateName" . }}
+        {{- if $monitor.nodesCa }}
+        ca: {{ toJson $monitor.nodesCa }}
+        {{- else if eq ($monitor.namespace | default $namespace) $namespace }}
+        ca: {secret: {name: {{ include "quorumgate.certificateSecret" . }}, key: ca.crt}}
+        {{- else }}
+        # A monitor cannot use a Secret in another namespace. To verify the pods, copy their CA, and set serviceMonitor.nodesCa.
+        insecureSkipVerify: true
+        {{- end }}
+      {{- else if not .Values.balancer.tls.secretName }}
       {{- /* If HAProxy has no certificate, these settings are for a service mesh, which also covers the nodes. */}}
-      {{- if not .Values.balancer.tls.secretName }}
       {{- with $monitor.scheme }}
       scheme: {{ . }}
       {{- end }}

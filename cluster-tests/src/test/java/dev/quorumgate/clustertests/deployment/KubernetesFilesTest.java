@@ -36,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Goal: the Helm chart's output, with and without the example values, and the static manifest are valid for Kubernetes
@@ -73,20 +74,81 @@ class KubernetesFilesTest {
 
     /**
      * Kubernetes rejects a StatefulSet update that changes the selector, service name, pod management policy or volume
-     * claim templates.
+     * claim templates. That must happen exactly if the update would switch to or from generated certificates.
      */
-    @Test
-    void immutableStatefulSetFieldsMatchEarlierReleases() throws Exception {
-        JsonObject statefulSet = Manifest.parse(Files.readString(MANIFEST)).workload("quorumgate");
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "clusterTls: {insecure: true}",
+                "clusterTls: {secretName: own}",
+                "extraArgs: [--cluster.tls-dir=/own]",
+                "extraArgs: [--cluster.insecure]",
+                "extraVars: [{name: QUORUMGATE_CLUSTER_INSECURE, value: 'true'}]"
+            })
+    void immutableFieldsMatchEarlierReleasesUnlessCertificatesAreGenerated(String values) throws Exception {
+        Manifest manifest = Manifest.parse(Chart.template(values).output());
+        Manifest generated = Manifest.parse(Files.readString(MANIFEST));
 
-        JsonObject spec = statefulSet.getAsJsonObject("spec");
-        assertThat(objectAt(spec, "selector"))
-                .hasToString("{\"matchLabels\":{\"app.kubernetes.io/name\":\"quorumgate\"}}");
+        assertThat(manifest.objectsOfKind("Role", "ServiceAccount", "Secret")).isEmpty();
+        assertThat(List.of("quorumgate", "quorumgate-balancer"))
+                .allSatisfy(name -> assertThat(objectAt(manifest.workload(name), "spec", "selector"))
+                        .isEqualTo(parseJson("{matchLabels: {'app.kubernetes.io/name': %s}}".formatted(name)))
+                        .isNotEqualTo(objectAt(generated.workload(name), "spec", "selector")));
+        JsonObject spec = objectAt(manifest.workload("quorumgate"), "spec");
         assertThat(spec.get("serviceName").getAsString()).isEqualTo("quorumgate-nodes");
         assertThat(spec.get("podManagementPolicy").getAsString()).isEqualTo("Parallel");
         assertThat(spec.get("volumeClaimTemplates"))
                 .hasToString("[{\"metadata\":{\"name\":\"data\"},\"spec\":{\"accessModes\":[\"ReadWriteOnce\"],"
                         + "\"resources\":{\"requests\":{\"storage\":\"10Gi\"}}}}]");
+    }
+
+    @Test
+    void generatesCertificatesWithTokenOnlyInInitContainer() throws Exception {
+        Manifest manifest = Manifest.parse(Files.readString(MANIFEST));
+        JsonObject nodes = manifest.workload("quorumgate");
+        JsonObject pod = objectAt(nodes, "spec", "template", "spec");
+
+        assertThat(MANIFEST).content().doesNotContain("INSECURE");
+        assertThat(environment(nodes)).containsKey("QUORUMGATE_CLUSTER_TLS_CERT_FILE");
+        assertThat(manifest.objectsOfKind("Secret").get(0).keySet()).containsOnly("apiVersion", "kind", "metadata");
+        assertThat(objectList(manifest.objectsOfKind("Role").get(0), "rules"))
+                .containsExactly(
+                        parseJson(
+                                "{apiGroups: [''], resources: [secrets], resourceNames: [quorumgate-certificates], verbs: [get, patch]}"));
+        assertThat(pod.get("automountServiceAccountToken").getAsBoolean()).isFalse();
+        assertThat(pod.get("initContainers").toString()).contains("quorumgate-token", "quorumgate-4.quorumgate-nodes");
+        assertThat(pod.get("containers").toString()).doesNotContain("quorumgate-token");
+        assertThat(Chart.template("clusterTls: {insecure: true}").output()).contains("QUORUMGATE_CLUSTER_INSECURE");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "replicaCount=3 | web-config-tls.yaml",
+                "clusterTls.secretName=own,webConfiguration.basicAuthUsers.a=b | web-config-tls.yaml",
+                "webConfiguration.existingSecret.name=own,balancer.tls.toPods=true | web-config.yaml",
+                "balancer.tls.toPods=false |",
+                "clusterTls.insecure=true |",
+            })
+    void clientTlsExtendsToPodsWithTheirProbesAndScrapes(String values, String webConfig) throws Exception {
+        Manifest manifest = Manifest.parse(
+                Chart.template(List.of("--set=balancer.tls.secretName=tls,serviceMonitor.enabled=true," + values))
+                        .output());
+        boolean isTls = webConfig != null;
+        JsonObject nodes = manifest.workload("quorumgate");
+
+        assertThat(environment(manifest.workload("quorumgate-balancer")).containsKey("NODES_CA"))
+                .isEqualTo(isTls);
+        assertThat(environment(nodes).get("QUORUMGATE_WEB_CONFIG_FILE"))
+                .isEqualTo(isTls ? "/etc/quorumgate/web/" + webConfig : null);
+        assertThat(manifest.objectsOfKind("Secret").toString().contains("tls_server_config"))
+                .isEqualTo("web-config-tls.yaml".equals(webConfig));
+        assertThat(List.of("startupProbe", "livenessProbe", "readinessProbe"))
+                .allMatch(probe ->
+                        objectAt(firstContainer(nodes), probe, "httpGet").has("scheme") == isTls);
+        assertThat(manifest.objectsOfKind("ServiceMonitor").toString().contains("ca.crt"))
+                .isEqualTo(isTls);
     }
 
     @Test
@@ -309,6 +371,11 @@ class KubernetesFilesTest {
                 "backup.restoreFrom=/x/a.qgb | is not on a mounted volume",
                 "backup.restoreFrom=s3://a   | must be a file path, not a URL",
                 "backup.interval=1w          | need backup.existingClaim",
+                "serviceAccount.name=default | other pods could read the key",
+                "clusterTls.insecure=true,clusterTls.secretName=a | clusterTls.insecure contradicts",
+                "balancer.tls.toPods=true    | needs balancer.tls.secretName",
+                "balancer.tls.secretName=a,webConfiguration.existingSecret.name=b | tls_server_config",
+                "balancer.tls.secretName=a,extraArgs={--cluster.tls-dir=/b} | HAProxy needs the CA",
                 "lifecycle.preStop=x         | lifecycle cannot be changed",
                 "extraArgs={--otlp.grpc-listen-address=:4317} | the chart sets --otlp.grpc-listen-address",
             })
@@ -449,8 +516,8 @@ class KubernetesFilesTest {
                 .allSatisfy(service -> assertThat(objectList(objectAt(service, "spec"), "ports"))
                         .contains(parseJson("{name: grpc, port: %s, targetPort: grpc}".formatted(port))));
         assertThat(objectList(objectAt(manifest.objectsOfKind("NetworkPolicy").get(0), "spec"), "ingress"))
-                .contains(parseJson("{ports: [{port: grpc}], from: [{podSelector: %s}]}"
-                        .formatted(objectAt(balancer, "spec", "selector"))));
+                .contains(parseJson("{ports: [{port: grpc}], from: [{podSelector: {matchLabels: %s}}]}"
+                        .formatted(objectAt(balancer, "spec", "selector", "matchLabels"))));
     }
 
     private static JsonObject parseJson(String text) {
@@ -470,6 +537,7 @@ class KubernetesFilesTest {
             Certificates certificates = Certificates.create(directory, "tls=quorumgate");
             environment.put(
                     "BALANCER_CERTIFICATE", certificates.certificate("tls").toString());
+            environment.replace("NODES_CA", directory.resolve("ca.crt").toString());
         }
 
         Shell.Result checked = Shell.run(List.of("haproxy", "-c", "-f", file.toString()), environment, "");

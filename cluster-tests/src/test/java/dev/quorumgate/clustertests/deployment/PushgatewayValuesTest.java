@@ -227,13 +227,14 @@ class PushgatewayValuesTest {
         assertThat(objectAt(pod, "affinity").toString()).doesNotContain("required");
         assertEqualsYaml(
                 objectAt(statefulSetSpec, "template", "metadata", "annotations"),
-                "{agent/template: '{{ with secret \"a\" }}{{ end }}'}");
+                "{agent/template: '{{ with secret \"a\" }}{{ end }}', kubectl.kubernetes.io/default-container: quorumgate}");
         assertThat(objectAt(nodeContainer(manifest), "lifecycle").keySet()).containsExactly("postStart", "preStop");
         assertEqualsYaml(
                 objectList(pod, "initContainers").get(0).get("volumeMounts"), "[{name: data, mountPath: /data}]");
         assertEqualsYaml(
                 nodeContainer(manifest).get("volumeMounts"),
-                "[{name: data, mountPath: /data}, {name: tmp, mountPath: /tmp}]");
+                "[{name: data, mountPath: /data}, {name: cluster-tls, mountPath: /etc/quorumgate/cluster-tls, readOnly: true},"
+                        + " {name: tmp, mountPath: /tmp}]");
         assertThat(objectList(pod, "volumes"))
                 .extracting(volume -> volume.get("name"))
                 .doesNotHaveDuplicates();

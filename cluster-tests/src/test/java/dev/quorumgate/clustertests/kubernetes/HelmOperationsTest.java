@@ -9,6 +9,7 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.kubernetes.Kubernetes;
 import dev.quorumgate.clustertests.harness.kubernetes.PushWorkload;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * Goal: no push fails while a Helm release on three Kubernetes nodes is upgraded, restarted, and scaled up and down.
+ * The switch to certificates needs a full stop, and keeps the data.
  */
 @ClusterTest
 @Tag("long")
@@ -35,7 +37,19 @@ class HelmOperationsTest {
         cluster.awaitRollout();
         PushWorkload jobs = new PushWorkload(cluster);
 
-        jobs.pushDuring(() -> cluster.runGuideSection("Upgrades and restarts"));
+        List<String> upgrade = Kubernetes.guideCommands("Upgrades and restarts");
+        assertThat(cluster.runUnchecked(upgrade.get(0)).output())
+                .contains("the running pods have no certificates", "set clusterTls.insecure=true", "kubectl delete");
+        assertThat(cluster.run("helm history quorumgate -o json")).containsOnlyOnce("\"revision\"");
+        jobs.pushDuring(() -> {
+            cluster.run(upgrade.get(0) + " --set clusterTls.insecure=true");
+            cluster.awaitRollout();
+        });
+        cluster.runGuideSection("Switch certificates");
+        jobs.assertAllPushesStored();
+        assertThat(cluster.runUnchecked("helm upgrade quorumgate docker/helm/quorumgate --set clusterTls.insecure=true")
+                        .output())
+                .contains("the running pods have generated certificates", "clients would need no password");
         jobs.pushDuring(() -> {
             cluster.run("kubectl delete pod quorumgate-0 quorumgate-1");
             cluster.awaitRollout();
