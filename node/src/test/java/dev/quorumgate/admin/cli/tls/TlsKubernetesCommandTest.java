@@ -112,8 +112,8 @@ class TlsKubernetesCommandTest {
             status = 403;
         } else if (exchange.getRequestMethod().equals("PATCH")) {
             Map<String, Map<String, String>> patch = new Yaml().load(exchange.getRequestBody());
-            if (patch.get("metadata").get("resourceVersion").equals(Integer.toString(stored.size()))) {
-                stored = patch.get("stringData");
+            if (Map.of("resourceVersion", Integer.toString(stored.size())).equals(patch.get("metadata"))) {
+                stored = patch.getOrDefault("stringData", Map.of());
             } else {
                 status = 409;
             }
