@@ -23,7 +23,8 @@ class AccessCheckTest {
     void warnsIfMembersHaveDifferentUsersEvenWithoutRules() {
         assertThat(runCheck(memberReply("n1", "etl"), memberReply("n2", "etl"), memberReply("n3")))
                 .containsExactly("WARNING cluster: the members identify clients differently:"
-                        + " n1, n2 have basic auth for \"etl\"; n3 has no users");
+                        + " n1, n2 have basic auth for \"etl\"; n3 has no users"
+                        + "; a member without users serves all groups to everybody");
     }
 
     @Test
