@@ -19,15 +19,16 @@ x-node: &node
   mem_limit: 600m
   depends_on: &after-certificates
     certificates: {condition: service_completed_successfully}
-  # A rules file replaces the stored rules, so the nodes use one only if you have created it. If they cannot look, they report that.
+  # The nodes use rules.yml and web.yml only if you have created them, so that no update of this checkout replaces your rules or
+  # passwords. If the nodes cannot look, they report that.
   entrypoint:
     - bash
     - -c
     - |
-      rules=/etc/quorumgate/rules
-      if [[ -e $$rules/rules.yml || -L $$rules/rules.yml || ! -x $$rules ]]; then
-        export QUORUMGATE_RULES_FILE=$${QUORUMGATE_RULES_FILE-$$rules/rules.yml}
-      fi
+      may_exist() { [[ -e $$1 || -L $$1 || ! -x $${1%/*} ]]; }
+      rules=/etc/quorumgate/rules/rules.yml web=/etc/quorumgate/web/web.yml
+      if may_exist $$rules; then export QUORUMGATE_RULES_FILE=$${QUORUMGATE_RULES_FILE-$$rules}; fi
+      if may_exist $$web; then export QUORUMGATE_WEB_CONFIG_FILE=$${QUORUMGATE_WEB_CONFIG_FILE-$$web}; fi
       exec /usr/local/bin/entrypoint "$$@"
     - node
   environment:
@@ -37,7 +38,6 @@ x-node: &node
     QUORUMGATE_ENDPOINTS: quorumgate-1:9192,quorumgate-2:9192,quorumgate-3:9192
     QUORUMGATE_TLS_DIR: /etc/quorumgate/tls
     QUORUMGATE_OTLP_GRPC_LISTEN_ADDRESS: ":4317"
-    QUORUMGATE_WEB_CONFIG_FILE: /etc/quorumgate/web/web.yml
     # Only the balancer, because clients on the host come from another address in its network.
     QUORUMGATE_WEB_TRUSTED_PROXIES: &balancer-address 10.91.91.2
   networks: [gateway]

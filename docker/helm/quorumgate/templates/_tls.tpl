@@ -37,6 +37,11 @@ Where the certificates for the Raft and admin ports come from:
 {{- end -}}
 {{- end -}}
 
+{{/* If Kubernetes rejects a switch to other certificates, the running pods still need these objects. */}}
+{{- define "quorumgate.pruneLast" -}}
+annotations: {argocd.argoproj.io/sync-options: PruneLast=true}
+{{- end -}}
+
 {{/* A name in the certificate that the pods share. */}}
 {{- define "quorumgate.certificateName" -}}
 {{- printf "%[1]s-0.%[1]s-nodes" (include "quorumgate.name" .) -}}
@@ -60,6 +65,12 @@ tls_server_config: {cert_file: /etc/quorumgate/cluster-tls/tls.crt, key_file: /e
 {{- end }}
 {{- if and (eq $source "generated") (eq (include "quorumgate.serviceAccount" .) "default") }}
   serviceAccount.name: with the account "default", other pods could read the key of the cluster; remove the name, or set clusterTls.secretName
+{{- end }}
+{{- if and (eq $source "generated") .Values.automountServiceAccountToken (or .Values.extraContainers .Values.extraInitContainers) }}
+  automountServiceAccountToken: with the token, your extra containers could read the key of the cluster; set it to false, or set clusterTls.secretName
+{{- end }}
+{{- if and (eq $source "generated") (regexMatch `^v?0\.[0-6]\.` (toString .Values.image.tag)) }}
+  image.tag {{ .Values.image.tag }} cannot generate certificates; set it to 0.7.0 or newer
 {{- end }}
 {{- if and $tls.toPods (not (include "quorumgate.tlsToPods" .)) }}
   balancer.tls.toPods needs balancer.tls.secretName, and generated certificates or clusterTls.secretName

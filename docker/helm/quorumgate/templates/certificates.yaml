@@ -5,6 +5,7 @@ apiVersion: v1
 kind: Secret
 metadata:
   {{- include "quorumgate.metadata" (list . "-certificates") | nindent 2 }}
+  {{ include "quorumgate.pruneLast" . }}
   labels:
     {{- include "quorumgate.objectLabels" (list .) | nindent 4 }}
 ---
@@ -12,6 +13,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   {{- include "quorumgate.metadata" (list . "-certificates") | nindent 2 }}
+  {{ include "quorumgate.pruneLast" . }}
   labels:
     {{- include "quorumgate.objectLabels" (list .) | nindent 4 }}
 rules:
@@ -21,6 +23,7 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   {{- include "quorumgate.metadata" (list . "-certificates") | nindent 2 }}
+  {{ include "quorumgate.pruneLast" . }}
   labels:
     {{- include "quorumgate.objectLabels" (list .) | nindent 4 }}
 roleRef: {apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $secret }}}

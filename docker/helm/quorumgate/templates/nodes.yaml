@@ -150,6 +150,7 @@ spec:
             - kubernetes
             - --secret={{ $certificates }}
             - --dir=/etc/quorumgate/cluster-tls
+            - --admin-port=9192
             # As many names as the cluster can have pods.
             {{- range until 5 }}
             - {{ $name }}-{{ . }}.{{ $nodes }}

@@ -8,6 +8,9 @@ metadata:
   {{- with .Values.namespaceOverride }}
   namespace: {{ . }}
   {{- end }}
+  {{- if include "quorumgate.generatesCertificates" . }}
+  {{ include "quorumgate.pruneLast" . }}
+  {{- end }}
   labels:
     {{- include "quorumgate.objectLabels" (list . .Values.serviceAccountLabels) | nindent 4 }}
 automountServiceAccountToken: {{ .Values.automountServiceAccountToken | default false }}

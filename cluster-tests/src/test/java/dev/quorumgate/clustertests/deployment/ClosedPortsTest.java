@@ -53,6 +53,7 @@ class ClosedPortsTest {
     void composeAdmitsOnlyItsOwnCertificate(TestRun run) throws Exception {
         ComposedCluster compose = ComposedCluster.create(run, Program.QUORUMGATE, Map.of());
         ComposeProject project = compose.project();
+        Files.copy(project.path("web/example.yml"), project.path("web/web.yml"));
         project.edit("web/web.yml", text -> text + USERS);
         compose.startNodes();
         compose.startHaProxy();
@@ -126,6 +127,7 @@ class ClosedPortsTest {
         Cli cli = Cli.of(run, List.of());
         cli.runChecked("tls", "init", "--dir=" + project.path("gateway-tls"));
         cli.runChecked("tls", "node", "gateway", "--san=balancer", "--dir=" + project.path("gateway-tls"));
+        Files.copy(project.path("web/example.yml"), project.path("web/web.yml"));
         for (String file : List.of("compose.yaml", "prometheus.yml", "web/web.yml")) {
             project.edit(file, text -> text.replace("#tls ", ""));
         }

@@ -174,7 +174,7 @@ class DebianTakeoverTest {
         write(
                 "/etc/quorumgate/flags",
                 "#--persistence.file=\n--web.config.file=/etc/web.yml\r\n--web.listen-address=:9092\n");
-        assertThat(runPrepareTakeover(0, "STATE=active")).contains("quorumgate import");
+        assertThat(runPrepareTakeover(0, "STATE=active")).contains("quorumgate import", "restricts its clients");
         assertThat(runPrepareTakeover(0)).contains("taking over");
 
         write("/etc/quorumgate/flags", "--persistence.file=\n--web.config.file=/etc/web.yml\n");

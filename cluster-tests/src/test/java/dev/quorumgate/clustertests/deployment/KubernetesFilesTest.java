@@ -372,6 +372,8 @@ class KubernetesFilesTest {
                 "backup.restoreFrom=s3://a   | must be a file path, not a URL",
                 "backup.interval=1w          | need backup.existingClaim",
                 "serviceAccount.name=default | other pods could read the key",
+                "image.tag=0.6.0             | cannot generate certificates",
+                "automountServiceAccountToken=true,extraContainers[0].name=a | extra containers could read the key",
                 "clusterTls.insecure=true,clusterTls.secretName=a | clusterTls.insecure contradicts",
                 "balancer.tls.toPods=true    | needs balancer.tls.secretName",
                 "balancer.tls.secretName=a,webConfiguration.existingSecret.name=b | tls_server_config",

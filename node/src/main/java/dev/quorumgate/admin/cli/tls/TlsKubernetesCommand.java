@@ -4,6 +4,7 @@ import com.google.common.net.HostAndPort;
 import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.common.grpc.PortCheck;
 import dev.quorumgate.common.tls.PemFiles;
 import java.io.IOException;
 import java.net.URI;
@@ -16,6 +17,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -34,6 +38,7 @@ public final class TlsKubernetesCommand extends CliCommand {
     private static final String KEY = "tls.key";
     private static final List<String> FILES = List.of(PemFiles.CA_CERTS, CERTIFICATE, KEY);
     private static final int ATTEMPTS = 5;
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
 
     @Parameters(paramLabel = "HOST", arity = "1..*", description = "Host names of all pods, including future ones.")
     private List<String> hosts = new ArrayList<>();
@@ -43,6 +48,12 @@ public final class TlsKubernetesCommand extends CliCommand {
 
     @Option(names = "--dir", paramLabel = "DIR", description = "Directory for the files. Default: ./tls.")
     private Path directory = Path.of("tls");
+
+    @Option(
+            names = "--admin-port",
+            paramLabel = "PORT",
+            description = "Create no certificate while one of the hosts accepts connections on this port.")
+    private @Nullable Integer adminPort;
 
     @Option(
             names = "--server",
@@ -65,8 +76,19 @@ public final class TlsKubernetesCommand extends CliCommand {
         KubernetesSecret secret = new KubernetesSecret(findServer(), account, secretName);
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             KubernetesSecret.Content content = secret.read();
+            Optional<String> running = content.files().isEmpty() ? findRunningHost() : Optional.empty();
+            if (running.isPresent()) {
+                content = secret.read(); // that pod may have filled it just now
+            }
             if (!content.files().isEmpty()) {
                 return install(content.files(), CertificateStatus.UNCHANGED);
+            }
+            if (running.isPresent()) {
+                throw new CliException(
+                        ExitCode.REFUSED,
+                        "the Secret " + secretName + " is empty, but " + running.get() + " is running, and would reject"
+                                + " a new certificate; restore the Secret, or see 'Switch certificates' in"
+                                + " docs/reference/kubernetes.md");
             }
             // The pods start at the same time. One succeeds, and the others read its files.
             Map<String, String> files = createFiles(subject);
@@ -75,6 +97,18 @@ public final class TlsKubernetesCommand extends CliCommand {
             }
         }
         throw new CliException(ExitCode.FAILED, "another program keeps changing the empty Secret " + secretName);
+    }
+
+    private Optional<String> findRunningHost() {
+        Map<String, CompletableFuture<Optional<String>>> errors = new TreeMap<>();
+        if (adminPort != null) {
+            hosts.forEach(
+                    host -> errors.put(host, PortCheck.findConnectError(host + ":" + adminPort, CONNECT_TIMEOUT)));
+        }
+        return errors.entrySet().stream()
+                .filter(host -> host.getValue().join().isEmpty())
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 
     private URI findServer() {

@@ -15,6 +15,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -86,6 +87,28 @@ class TlsKubernetesCommandTest {
             assertThat(List.of("a-0.a-nodes", "a-1.a-nodes")).allMatch(tls::isValidForHost);
             assertThat(tls.expiry()).isAfter(Instant.now().plus(Duration.ofDays(99 * 365)));
         }
+    }
+
+    @Test
+    void lostSecretIsNotRefilledWhileAPodRuns() throws Exception {
+        ServerSocket pod = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        String[] command = {
+            "tls",
+            "kubernetes",
+            "127.0.0.1",
+            "--admin-port=" + pod.getLocalPort(),
+            "--secret=shared",
+            "--dir=" + temp.resolve("pod"),
+            "--server=https://localhost:" + server.getAddress().getPort(),
+            "--service-account-dir=" + account
+        };
+
+        try (pod) {
+            assertThat(run(ExitCode.REFUSED, command)).contains("127.0.0.1 is running");
+        }
+
+        assertThat(stored).isEmpty();
+        assertThat(run(ExitCode.DONE, command)).contains("created");
     }
 
     @Test
