@@ -1,5 +1,6 @@
 package dev.quorumgate.clustertests.deployment;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.Await;
@@ -103,7 +104,7 @@ class ClosedPortsTest {
         assertThat(services.values().stream().flatMap(service -> service.ports().stream()))
                 .containsExactly("9091:9091", "127.0.0.1:9090:9090");
         for (String name : List.of("balancer", "prometheus")) {
-            assertThat(services.get(name).volumes()).noneMatch(volume -> volume.startsWith("tls:"));
+            assertThat(requireNonNull(services.get(name)).volumes()).noneMatch(volume -> volume.startsWith("tls:"));
         }
         assertThat(ComposeFile.path()).content().doesNotContainIgnoringCase("insecure");
     }
