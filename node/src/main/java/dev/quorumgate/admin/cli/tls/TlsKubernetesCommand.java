@@ -6,6 +6,7 @@ import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.common.grpc.PortCheck;
 import dev.quorumgate.common.tls.PemFiles;
+import dev.quorumgate.config.Machine;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -102,8 +103,12 @@ public final class TlsKubernetesCommand extends CliCommand {
     private Optional<String> findRunningHost() {
         Map<String, CompletableFuture<Optional<String>>> errors = new TreeMap<>();
         if (adminPort != null) {
-            hosts.forEach(
-                    host -> errors.put(host, PortCheck.findConnectError(host + ":" + adminPort, CONNECT_TIMEOUT)));
+            // This pod may have no DNS record yet, and a failed lookup would be cached for 30 seconds.
+            String self = Machine.LOCAL.hostName() + ".";
+            hosts.stream()
+                    .filter(host -> !host.startsWith(self))
+                    .forEach(host ->
+                            errors.put(host, PortCheck.findConnectError(host + ":" + adminPort, CONNECT_TIMEOUT)));
         }
         return errors.entrySet().stream()
                 .filter(host -> host.getValue().join().isEmpty())
