@@ -49,7 +49,7 @@ x-node: &node
 
 services:
   # Creates the nodes' certificate for the Raft and admin ports at the first start. It is valid for 100 years, because nothing would
-  # renew it. The key of its CA exists only in this container's memory, so nobody can issue another one.
+  # renew it. The key of its CA exists only in this container's memory, so no other certificate can be issued.
   certificates:
     image: quorumgate
     entrypoint:

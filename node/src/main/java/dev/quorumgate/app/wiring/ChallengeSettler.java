@@ -35,7 +35,7 @@ public final class ChallengeSettler {
 
     /**
      * A member that is down must not hide locked-out senders. But during a rolling upgrade, a member of the previous
-     * release receives retries and cannot tell.
+     * release receives retries, but does not record them.
      */
     private static List<Long> assumeAges(Throwable failure, int count) {
         boolean isOlder = Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;

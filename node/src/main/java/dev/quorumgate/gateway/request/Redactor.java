@@ -20,7 +20,6 @@ import java.util.Optional;
  * </ul>
  */
 public record Redactor(Permissions permissions) {
-    private static final int UNAUTHORIZED = 401;
 
     /** Redacts a rejection for its sender, who may see what it has sent. */
     public String redactResponse(String reason) {
@@ -91,7 +90,7 @@ public record Redactor(Permissions permissions) {
         }
         // The reason for a failed login, a timeout or an outage quotes nothing that the client has sent.
         return hasDetails
-                        || push.status() == UNAUTHORIZED
+                        || push.status() == RefusalReason.UNAUTHORIZED.status()
                         || push.status() == RefusalReason.TIMEOUT.status()
                         || push.status() >= RefusalReason.UNAVAILABLE.status()
                 ? redactResponse(push.reason())

@@ -43,7 +43,7 @@ public record AuthenticationConfig(
                 .build();
     }
 
-    /** Returns whether the node checks passwords or client certificates, or admits nobody. */
+    /** Returns whether the node checks passwords or client certificates, or rejects all requests. */
     public boolean identifiesClients() {
         return !users.isEmpty() || asksForCertificates || isLocked;
     }

@@ -16,7 +16,7 @@ import java.util.function.LongSupplier;
  *
  * <p>A <em>challenge</em> is the 401 for a push without credentials. A <em>login</em> is a push with credentials, right
  * or wrong. A later login with the same fingerprint answers a challenge, on whichever member it arrives. Only
- * unanswered challenges are refused pushes. The replicated state cannot tell them apart: a push may name no group in
+ * unanswered challenges are refused pushes. The replicated state cannot distinguish them: a push may name no group in
  * its path, and its retry may be rejected or leave no timestamp.
  *
  * <p>Both tables are bounded. If one overflows, a locked-out sender may be missed, but no other is blamed. Thread-safe.

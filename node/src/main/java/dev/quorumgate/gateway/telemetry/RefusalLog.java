@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.telemetry;
 
 import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.gateway.request.RefusalReason;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -19,7 +20,6 @@ import java.util.stream.Stream;
  * a 401, so those entries have a quota of their own. Thread-safe.
  */
 public final class RefusalLog {
-    private static final int UNAUTHORIZED = 401;
     private static final int FORBIDDEN = 403;
     private static final int ENTRIES_MAX = 200;
     private static final int ENTRIES_PER_JOB_MAX = 20;
@@ -45,7 +45,7 @@ public final class RefusalLog {
     }
 
     public synchronized void add(RefusedPush push) {
-        if (push.status() == UNAUTHORIZED) {
+        if (push.status() == RefusalReason.UNAUTHORIZED.status()) {
             addUnauthorized(unauthorized, push);
             return;
         }

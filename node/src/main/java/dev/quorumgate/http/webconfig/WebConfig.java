@@ -111,7 +111,7 @@ public record WebConfig(
         return tls.isPresent() && tls.get().clientAuth().verifiesCertificate();
     }
 
-    /** Returns whether the node checks passwords or client certificates, or admits nobody. */
+    /** Returns whether the node checks passwords or client certificates, or rejects all requests. */
     public boolean authenticatesClients() {
         return !passwords.isEmpty() || verifiesClients() || isLocked;
     }

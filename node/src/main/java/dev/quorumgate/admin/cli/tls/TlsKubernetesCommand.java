@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The {@code tls kubernetes} command, which gives all pods of a cluster the same certificate. Nobody is there to renew
- * it, so it has the longest validity. The CA's key is discarded, so the CA never signs another one.
+ * The {@code tls kubernetes} command, which gives all pods of a cluster the same certificate. It is never
+ * renewed, so it has the longest validity. The CA's key is discarded, so the CA never signs another one.
  */
 @Command(
         name = "kubernetes",
