@@ -23,7 +23,6 @@
 <td class="mood">@template.state(next = row.nextRun())</td>
 <td class="why">
 @if(row.nextRun().isOverdueByLearnedInterval())<span class="tag">learned</span> @endif
-@if(check.hasMissedSharedSchedule())<span class="tag warning">silent</span> <span class="warn">${check.explanation()}</span> @endif
 @if(check.flapping().isPresent())<span class="tag warning">flaky</span> <span class="warn">${check.flapping().get().reason()}.</span> @endif
 @if(check.failure().isPresent())
 @template.cause(frame = frame, fault = check.failure().get(), known = check.checkKey().labels(), knownNanos = check.lastRunNanos())

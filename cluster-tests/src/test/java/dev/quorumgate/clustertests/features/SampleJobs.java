@@ -156,6 +156,8 @@ public final class SampleJobs {
                         "",
                         JobSettings.NONE,
                         "",
+                        "",
+                        "",
                         true,
                         StoreLimits.UNLIMITED,
                         SOURCE));
@@ -169,6 +171,8 @@ public final class SampleJobs {
                         output,
                         "",
                         JobSettings.NONE,
+                        "",
+                        "",
                         "",
                         true,
                         StoreLimits.UNLIMITED,

@@ -59,7 +59,7 @@ final class RandomRules {
                         "schedule: '" + cron + "'" + random.pick("", "\ntimezone: Europe/Berlin"),
                         "expected_every: " + random.pick("never", randomDuration())),
                 "grace: " + randomDuration(),
-                "each_group: " + random.pick("true", "false"),
+                "each_group: true",
                 "failed_when: " + random.pick("'rows == 0'", "['rows < 1e3', 'views_total >= 2']", "[]"),
                 random.pick("max_groups: ", "max_series: ") + random.pick("1", "5", "100000"),
                 "aggregate: true"

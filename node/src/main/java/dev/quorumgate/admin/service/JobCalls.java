@@ -9,6 +9,7 @@ import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.delete.Retirement;
+import dev.quorumgate.gateway.jobs.GroupingHints;
 import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
@@ -66,6 +67,9 @@ final class JobCalls {
                 .setTotal(jobs.size())
                 .addAllSilent(members.unreachableMemberNames())
                 .setAppliedIndex(view.position().appliedIndex());
+        if (request.getWithGroupingWarnings()) {
+            reply.addAllGroupingWarnings(GroupingHints.findWarnings(view, Instant.now()));
+        }
         long bytes = 0;
         for (Job job : JobsV2.selectPage(query, evaluator, jobs)) {
             ByteString json = request.getWithJson() ? toJson(job) : ByteString.EMPTY;

@@ -8,6 +8,7 @@ import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.jobs.GroupingHints;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.rules.AccessUserCheck;
@@ -17,7 +18,6 @@ import dev.quorumgate.gateway.rules.Omission;
 import dev.quorumgate.gateway.rules.RuleWarnings;
 import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.gateway.rules.RulesPreview;
-import dev.quorumgate.gateway.rules.SharedScheduleCheck;
 import dev.quorumgate.gateway.rules.UnmonitoredJobs;
 import dev.quorumgate.gateway.schedule.CronSchedule;
 import dev.quorumgate.gateway.schedule.Schedule;
@@ -129,7 +129,7 @@ final class RulesCalls {
         addWarningsAndLockout(view.rules().document(), rules, deadline, reply);
         reply.addAllWarnings(IneffectiveSettings.findWarnings(rules, view))
                 .addAllWarnings(UnmonitoredJobs.findWarnings(rules, view))
-                .addAllWarnings(SharedScheduleCheck.findWarnings(rules, view));
+                .addAllWarnings(GroupingHints.findWarnings(view.previewRules(rules), Instant.now()));
         boolean isRejected = request.getRefuseLockout() && reply.getNeedsConfirmation();
         // The response to a lockout also lists the omissions, so that the operator sees all that --yes confirms.
         if (!omissions.isEmpty() && !request.getDryRun() && !request.getConfirmOmissions() && !isRejected) {

@@ -6,17 +6,17 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes pod names, build IDs, dates and teams in grouping keys, for automatic grouping. Replacing generated values
- * with the wildcard {@code *} yields the check key, which identifies the check that a group belongs to.
+ * Recognizes Kubernetes pod names and numeric build labels in grouping keys, for automatic grouping. Replacing them with
+ * the wildcard {@code *} yields the check key, which identifies the check that a group belongs to.
  *
- * <p>The patterns are frozen, because any change fixes some jobs and breaks others, and {@code run_labels} gives exact
- * control. The state machine must not use the patterns, because they differ between past releases.
+ * <p>Add no pattern: a value that only looks generated lets one group's success clear another's failure, and
+ * {@code run_labels} gives exact control. The state machine must not use the patterns, because they differ between
+ * releases.
  */
 public final class KeyPatterns {
     private static final String RANDOM_CHAR = "[b-df-hj-np-tv-z0-9]";
@@ -33,39 +33,16 @@ public final class KeyPatterns {
      */
     private static final Pattern OTHER_POD = Pattern.compile("(.+)-" + RANDOM_CHAR + "{5}");
 
-    /** Matches a Docker ID or UUID. Twelve decimal digits do not match, because they are more likely an account ID. */
-    private static final Pattern GENERATED_ID =
+    /** Matches a Docker ID or UUID. */
+    private static final Pattern CONTAINER_ID =
             Pattern.compile("(?!\\d+$)[0-9a-f]{12}|[0-9a-f]{64}|\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}");
 
-    /**
-     * Matches a date, with an optional time and an optional name or Airflow run type as prefix. Values such as
-     * {@code db-20240111} do not match, because they may be host names.
-     */
-    private static final Pattern DATE = Pattern.compile(
-            "(?:(.+-)(?!\\d{8}$)|\\w+__)?20[2-9]\\d([-_]?)(0\\d|1[0-2])\\2[0-3]\\d([T_ ]\\d\\d[\\d:.+Z_-]*)?");
+    /** Matches the name of a build label. Schedulers use a plain {@code job_id} for fixed names. */
+    private static final Pattern BUILD_LABEL = Pattern.compile(
+            "run|build|pipeline|(\\w+_)?(run|build|pipeline)_?(id|iid|number)|ci_(run|build)|ci_job_?(id|number)");
 
-    /**
-     * Matches a build ID label, formatted as {@code name=value}. Values such as {@code weekly} or {@code arm64}, and a
-     * plain {@code job_id}, are fixed names and do not match.
-     */
-    private static final Pattern BUILD_ID = Pattern.compile(
-            "(run|build|(\\w+_)?(run|build|pipeline)_?(id|iid|number)|ci_(run|build)|ci_job_?(id|number))="
-                    + "(?!(?!run|build)[a-z]{2,}\\d{1,2}$|x86)\\D*\\d.*|pipeline=\\d+");
+    private static final Pattern NUMBER = Pattern.compile("\\d+");
 
-    private static final Pattern PREVIEW_ENVIRONMENT = Pattern.compile("(pr|mr|review|preview)[-_/\\d]");
-
-    /**
-     * Detects a label, formatted as {@code name=value}, that names something short-lived. Keys with such a label keep
-     * their build IDs and dates. With wildcards, every idle CI agent, old version or deleted branch would become a
-     * permanent check.
-     */
-    private static final Pattern SHORT_LIVED = Pattern.compile(
-            "agent|runner|worker|executor|(version|commit|sha)=|(branch|^ref)=(?!(main|master)$)|=ci-\\d{1,3}$|="
-                    + PREVIEW_ENVIRONMENT);
-
-    private static final Set<String> SCOPE_LABELS =
-            Set.of("team", "stage", "env", "environment", "deployment_environment", "deployment_environment_name");
-    private static final Pattern BUILD_NUMBER = Pattern.compile("(run|build|pipeline)[-_]?\\d+|(ci-)?\\d{4,11}");
     private static final Set<String> NODE_LABELS = Set.of("node", "node_name", "k8s_node_name");
     private static final int LENGTH_MIN = 12;
     private static final int LENGTH_MAX = 253;
@@ -78,11 +55,7 @@ public final class KeyPatterns {
         boolean hasPod = false;
         for (int i = 0; i < key.labels().size(); i++) {
             Label label = key.labels().get(i);
-            String masked = maskGeneratedName(label);
-            String buildMasked = masked.equals(label.value()) ? maskBuildIdOrDate(label) : masked;
-            if (!buildMasked.equals(masked) && key.labels().stream().noneMatch(KeyPatterns::isShortLived)) {
-                masked = buildMasked;
-            }
+            String masked = isBuildNumber(label) ? "*" : maskPodName(label);
             if (!masked.equals(label.value())) {
                 labels = labels == null ? new ArrayList<>(key.labels()) : labels;
                 labels.set(i, new Label(label.name(), masked));
@@ -100,8 +73,12 @@ public final class KeyPatterns {
         return remaining.removeIf(label -> names.contains(label.name())) ? GroupingKey.of(remaining) : key;
     }
 
-    /** Returns the label value, with any generated pod suffix, Docker ID or UUID replaced by {@code *}. */
-    public static String maskGeneratedName(Label label) {
+    /** Returns an OTLP process's host name, without the part that changes with each pod or container. */
+    public static String maskHostName(String host) {
+        return CONTAINER_ID.matcher(host).matches() ? "*" : maskPodName(new Label("host", host));
+    }
+
+    private static String maskPodName(Label label) {
         String value = label.value();
         boolean isPodLabel = label.name().contains("pod");
         if ((value.length() < LENGTH_MIN && !isPodLabel)
@@ -117,7 +94,7 @@ public final class KeyPatterns {
                 || (isPodLabel && matcher.usePattern(OTHER_POD).matches())) {
             return matcher.group(1) + "-*";
         }
-        return matcher.usePattern(GENERATED_ID).matches() ? "*" : value;
+        return value;
     }
 
     /**
@@ -137,47 +114,9 @@ public final class KeyPatterns {
         return numbers.toString();
     }
 
-    /** Returns the labels that name a team or an environment. */
-    public static List<Label> teamAndEnvironmentLabels(GroupingKey key) {
-        List<Label> scope = new ArrayList<>(key.labels());
-        scope.removeIf(label -> !SCOPE_LABELS.contains(label.name())
-                || PREVIEW_ENVIRONMENT.matcher(label.value()).lookingAt());
-        return scope;
-    }
-
-    /** Returns the label value, with any build ID or date replaced by {@code *}. */
-    private static String maskBuildIdOrDate(Label label) {
-        if (isBuildId(label)) {
-            return "*";
-        }
-        boolean mayBeDate =
-                label.value().length() <= LENGTH_MAX && !label.name().equals(GroupingKey.JOB);
-        Matcher date = DATE.matcher(mayBeDate ? label.value() : "");
-        return date.matches() ? Objects.toString(date.group(1), "") + "*" : label.value();
-    }
-
-    /**
-     * Returns a check key's labels without the build numbers, which are the labels that all builds of a CI pipeline
-     * share. Returns empty if the key contains no build number.
-     */
-    public static Optional<List<Label>> findPipelineLabels(GroupingKey checkKey) {
-        List<Label> remaining = new ArrayList<>(checkKey.labels());
-        return remaining.removeIf(KeyPatterns::isBuildNumber) ? Optional.of(remaining) : Optional.empty();
-    }
-
     private static boolean isBuildNumber(Label label) {
-        return isBuildId(label)
-                || (!label.name().equals(GroupingKey.JOB)
-                        && BUILD_NUMBER.matcher(label.value()).matches());
-    }
-
-    private static boolean isShortLived(Label label) {
-        return !label.name().equals(GroupingKey.JOB)
-                && SHORT_LIVED.matcher(label.name() + "=" + label.value()).find();
-    }
-
-    private static boolean isBuildId(Label label) {
         return label.name().length() + label.value().length() <= LENGTH_MAX
-                && BUILD_ID.matcher(label.name() + "=" + label.value()).matches();
+                && NUMBER.matcher(label.value()).matches()
+                && BUILD_LABEL.matcher(label.name()).matches();
     }
 }

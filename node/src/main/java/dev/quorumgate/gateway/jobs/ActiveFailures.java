@@ -4,30 +4,22 @@ import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.JobSettings;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/**
- * Finds the unresolved failures among a job's checks. A check's state follows from its last run, except that newer
- * checks can supersede a failed one-off. Single-use.
- */
+/** Finds a check's unresolved failures. Only a later success of the same check resolves a failure. */
 final class ActiveFailures {
 
     private static final int RECENT_RUNS = 10;
@@ -36,45 +28,13 @@ final class ActiveFailures {
     /** The number of consecutive successful runs that clears the flapping alert. */
     private static final int RECOVERY_RUNS = 3;
 
-    private final Map<CheckRuns.ScheduleScope, List<CheckRuns>> checksByScope;
-    private final Map<List<?>, PeerResults> peerResults = new HashMap<>();
-    private final Set<CheckRuns> superseded = new HashSet<>();
+    /** An unresolved failure of a check. */
+    record Failure(FailureCause cause, RunResult.Source source) {}
+
+    private ActiveFailures() {}
 
     /**
-     * An unresolved failure of a check.
-     *
-     * @param isOneOff true if successful runs of new groups can clear the failure
-     */
-    record Failure(FailureCause cause, RunResult.Source source, boolean isOneOff) {}
-
-    /** The first run that a group or host has reported. */
-    private record FirstReport(GroupingKey key, long timeNanos) {
-        /**
-         * Returns whether this report belongs to a later job run than {@code other}. Being newer is not enough, because
-         * the hosts of a new fleet all report within one run.
-         */
-        boolean belongsToLaterRun(FirstReport other, long runWindowNanos) {
-            return timeNanos > other.timeNanos
-                    && (timeNanos - other.timeNanos >= runWindowNanos
-                            || !KeyPatterns.extractBuildNumber(key).equals(KeyPatterns.extractBuildNumber(other.key)));
-        }
-    }
-
-    /**
-     * The results of related checks that determine whether a failed one-off is still failing.
-     *
-     * @param secondLastSuccess the earlier of the last two successful runs of new groups
-     */
-    private record PeerResults(Optional<FirstReport> secondLastSuccess, int trailingFailures) {}
-
-    ActiveFailures(List<CheckRuns> checks) {
-        this.checksByScope =
-                checks.stream().allMatch(CheckRuns::isFailureFree) ? Map.of() : CheckRuns.groupByScheduleScope(checks);
-    }
-
-    /**
-     * Returns the check's latest failure that no later run of the check has cleared, ignoring {@code fail_after} and
-     * other checks.
+     * Returns the check's latest failure that no later run of the check has cleared, ignoring {@code fail_after}.
      */
     static Optional<FailureCause> findLastFailure(CheckRuns check) {
         return recentFailedHistories(check).stream()
@@ -82,49 +42,41 @@ final class ActiveFailures {
                 .reduce(FailureCause::mostRecent);
     }
 
-    Optional<Failure> findFailure(CheckRuns check) {
+    static Optional<Failure> findFailure(CheckRuns check) {
         Failure latest = null;
         for (List<RunResult> runs : recentFailedHistories(check)) {
             RunResult last = runs.get(runs.size() - 1);
             FailureCause cause = last.failure();
-            if (cause != null && (latest == null || cause.timeNanos() > latest.cause.timeNanos())) {
-                boolean isOneOff = hostOf(last, check).isEmpty()
-                        ? check.isOneOff()
-                        : runs.size() == 1 && check.policy().usesAutomaticGrouping();
-                latest = isFailureActive(check, runs, isOneOff) ? new Failure(cause, last.source(), isOneOff) : latest;
+            if (cause != null
+                    && (latest == null || cause.timeNanos() > latest.cause.timeNanos())
+                    && isFailureActive(check, runs)) {
+                latest = new Failure(cause, last.source());
             }
         }
-        return Optional.ofNullable(latest);
+        return Optional.ofNullable(latest).or(() -> findInvalidSchedule(check));
     }
 
-    /**
-     * Returns whether {@link #findFailure} has dismissed a failure of the check because newer one-offs have succeeded.
-     */
-    boolean isSuperseded(CheckRuns check) {
-        return superseded.contains(check);
-    }
-
-    private boolean isFailureActive(CheckRuns check, List<RunResult> runs, boolean isOneOff) {
+    private static boolean isFailureActive(CheckRuns check, List<RunResult> runs) {
         RunResult last = runs.get(runs.size() - 1);
-        int failureCount = countTrailingFailures(runs);
-        List<CheckRuns> peers = checksByScope.getOrDefault(check.scheduleScope(), List.of());
-        if (isOneOff && (peers.size() > 1 || last.source() == RunResult.Source.PROCESS)) {
-            PeerResults summary = peerResults.computeIfAbsent(
-                    List.of(check.scheduleScope(), last.source()),
-                    any -> summarizePeers(peers, last.source(), check.policy()));
-            if (summary.secondLastSuccess
-                    .filter(success -> success.belongsToLaterRun(
-                            new FirstReport(last.key(), last.timeNanos()), check.runWindowNanos()))
-                    .isPresent()) {
-                superseded.add(check);
-                return false;
-            }
-            failureCount = Math.max(failureCount, summary.trailingFailures);
-        }
+        // The exports of a hung process meet the schedule, so nothing else would report it.
         return !last.source().countsAsRun()
-                || failureCount >= check.policy().failAfter()
-                || check.check().groups().stream().anyMatch(group -> isCrashLoop(group, last))
-                || countWithDeleted(check, last) >= check.policy().failAfter();
+                || (last.source() == RunResult.Source.PROCESS && last.isUnfinished())
+                || countTrailingFailures(runs) >= check.policy().failAfter()
+                || check.check().groups().stream().anyMatch(group -> isCrashLoop(group, last));
+    }
+
+    /** Returns a failure if the check has no schedule, although a recent ping tried to state one. */
+    private static Optional<Failure> findInvalidSchedule(CheckRuns check) {
+        if (check.isFailureFree() || !check.policy().usesLearnedInterval()) {
+            return Optional.empty();
+        }
+        return check.check().groups().stream()
+                .flatMap(runs -> GroupRuns.findScheduleError(runs.group())
+                        .filter(error -> !error.isStale(check.lastRunNanos()))
+                        .map(error -> FailureCause.forInvalidSchedule(runs.key(), error))
+                        .stream())
+                .reduce(FailureCause::mostRecent)
+                .map(cause -> new Failure(cause, RunResult.Source.PING));
     }
 
     /** Returns whether a group starts so often that its history drops the failures before they can be counted. */
@@ -132,56 +84,6 @@ final class ActiveFailures {
         return last.isUnfinished()
                 && group.key().equals(last.key())
                 && group.pings().hasOnlyUnfinishedStarts();
-    }
-
-    /** Counts consecutive failures including those of deleted groups, which a job may delete before each run. */
-    private static int countWithDeleted(CheckRuns check, RunResult last) {
-        Set<GroupingKey> deleted = check.check().groups().stream()
-                .filter(group -> group.presence() == GroupRuns.Presence.DELETED)
-                .map(GroupRuns::key)
-                .collect(Collectors.toSet());
-        if (deleted.isEmpty()) {
-            return 0;
-        }
-        List<RunResult> results = check.results().stream()
-                .filter(each -> each.affectsState() || deleted.contains(each.key()))
-                .filter(each ->
-                        each.source() == last.source() && hostOf(each, check).equals(hostOf(last, check)))
-                .toList();
-        return countTrailingFailures(RunResult.mergeOverlapping(extendContainerRuns(results, check), check.policy()));
-    }
-
-    private static PeerResults summarizePeers(List<CheckRuns> checks, RunResult.Source source, JobPolicy policy) {
-        List<FirstReport> successes = new ArrayList<>();
-        List<RunResult> oneOffResults = new ArrayList<>();
-        for (CheckRuns check : checks) {
-
-            List<RunResult> results = check.results().stream()
-                    .filter(each -> each.source() == source && each.affectsState())
-                    .toList();
-            successes.addAll(findFirstRunSuccesses(check, results));
-            oneOffResults.addAll(source == RunResult.Source.PROCESS || check.isOneOff() ? results : List.of());
-        }
-        successes.sort(Comparator.comparingLong(each -> -each.timeNanos));
-        oneOffResults.sort(RunResult.OLDEST_FIRST);
-        return new PeerResults(
-                successes.stream().skip(1).findFirst(),
-                countTrailingFailures(RunResult.mergeOverlapping(oneOffResults, policy)));
-    }
-
-    private static List<FirstReport> findFirstRunSuccesses(CheckRuns check, List<RunResult> results) {
-        Set<GroupingKey> singleRunKeys = check.check().groups().stream()
-                .filter(check::hasRunOnce)
-                .map(GroupRuns::key)
-                .collect(Collectors.toSet());
-        return groupBy(results, each -> List.of(each.key(), hostOf(each, check))).stream()
-                .filter(hostResults -> !hostResults.get(hostResults.size() - 1).isFailure())
-                .filter(hostResults -> hostOf(hostResults.get(0), check).isEmpty()
-                        ? singleRunKeys.contains(hostResults.get(0).key())
-                        : hostResults.size() == 1)
-                .map(hostResults -> new FirstReport(
-                        hostResults.get(0).key(), hostResults.get(0).startOrEndNanos()))
-                .toList();
     }
 
     /**
@@ -255,7 +157,10 @@ final class ActiveFailures {
                     .max()
                     .orElse(0);
             results.removeIf(result -> result.host().isEmpty() && result.timeNanos() < lastWithHost);
-            groupBy(results, result -> hostOf(result, check))
+            results.stream()
+                    .collect(Collectors.groupingBy(
+                            result -> hostOf(result, check), LinkedHashMap::new, Collectors.toList()))
+                    .values()
                     .forEach(hostResults -> histories.add(
                             RunResult.mergeOverlapping(extendContainerRuns(hostResults, check), check.policy())));
         }
@@ -303,14 +208,6 @@ final class ActiveFailures {
         return widened;
     }
 
-    private static Collection<List<RunResult>> groupBy(
-            List<RunResult> results, Function<RunResult, Object> classifier) {
-        Map<Object, List<RunResult>> grouped = new LinkedHashMap<>();
-        results.forEach(each -> grouped.computeIfAbsent(classifier.apply(each), any -> new ArrayList<>())
-                .add(each));
-        return grouped.values();
-    }
-
     private static String hostOf(RunResult result, CheckRuns check) {
         if (result.source() != RunResult.Source.PROCESS) {
             return "";
@@ -320,7 +217,7 @@ final class ActiveFailures {
                         .filter(names -> names.contains(JobSettings.HOST))
                         .isPresent()
                 ? ""
-                : KeyPatterns.maskGeneratedName(new Label(JobSettings.HOST, result.host()));
+                : KeyPatterns.maskHostName(result.host());
     }
 
     private static int countTrailingFailures(List<RunResult> runs) {

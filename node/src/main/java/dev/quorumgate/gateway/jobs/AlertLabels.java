@@ -26,7 +26,10 @@ public final class AlertLabels {
 
     public static final int LENGTH_MAX = 200;
 
-    private static final String PREFIX = "pushed_";
+    /** The grouping label by which the manual routes alerts. */
+    static final String TEAM = "team";
+
+    static final String PREFIX = "pushed_";
     private static final int GROUPING_LABELS_MAX = 20;
 
     private AlertLabels() {}
@@ -64,10 +67,6 @@ public final class AlertLabels {
         rules.findSetting(group, Rule::labels, SelectorMatcher.DIRECT)
                 .orElse(List.of())
                 .forEach(label -> labels.put(label.name(), label.value()));
-        // A severity in the same rule as a schedule applies only to that schedule, which another group has satisfied.
-        if (isLearned && rules.findRuleIndex(group, Rule::schedule) == rules.findRuleIndex(group, Rule::labels)) {
-            labels.put("severity", "info");
-        }
         labels.values().removeIf(String::isEmpty);
         return labels;
     }

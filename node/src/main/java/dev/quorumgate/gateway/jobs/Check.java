@@ -5,6 +5,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.runs.PingSettings;
+import dev.quorumgate.state.view.Group;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -81,15 +82,6 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.DeclaredSettings> ping
         return groups.size() > 1 && policy.usesAutomaticGrouping();
     }
 
-    boolean hasSeveralSuccessfulGroups() {
-        int successful = 0;
-        for (int i = 0; i < groups.size() && successful < 2; i++) {
-            GroupRuns runs = groups.get(i);
-            successful += runs.groupPolicy().isFailureFree() && runs.group().lastRunNanos() != 0 ? 1 : 0;
-        }
-        return successful > 1;
-    }
-
     Map<GroupingKey, Long> firstRunNanosByGroup() {
         return groups.stream()
                 .collect(Collectors.toMap(GroupRuns::key, runs -> GroupRuns.firstRunNanos(runs.group()), Math::max));
@@ -99,20 +91,17 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.DeclaredSettings> ping
         return groups.stream().anyMatch(runs -> runs.presence() == presence);
     }
 
-    /**
-     * Returns whether the check is still monitored, which can end when its groups are deleted. The runs of a deleted
-     * check may still count for other checks.
-     */
+    /** Returns whether the check has a group that was not deleted, or whose schedule outlasts its deletion. */
     boolean exists() {
-        for (GroupRuns runs : groups) {
-            boolean hasDeclaredSchedule = policy.scheduleOrigin() == Job.Origin.RULE
-                    || runs.group().runs().pingSettings().isPresent();
-            if (runs.presence() != GroupRuns.Presence.DELETED
-                    || (policy.isExpectedAfterDeletion() && hasDeclaredSchedule)) {
-                return true;
-            }
-        }
-        return false;
+        return groups.stream().anyMatch(runs -> !runs.isDeleted() || isExpectedAfterDeletion(runs.group()));
+    }
+
+    private boolean isExpectedAfterDeletion(Group tombstone) {
+        // Before log format 13, a rule without run labels stopped expecting a deleted group.
+        boolean isDeclared = policy.scheduleOrigin() == Job.Origin.RULE
+                ? tombstone.retainsFailures() || !policy.usesAutomaticGrouping()
+                : tombstone.runs().pingSettings().isPresent();
+        return isDeclared && policy.schedule().isPresent() && !tombstone.isDeletedBySelector();
     }
 
     /** Returns the check key's labels that contain no wildcard, which are used to route alerts. */

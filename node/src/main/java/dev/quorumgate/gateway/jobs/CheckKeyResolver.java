@@ -105,7 +105,7 @@ final class CheckKeyResolver {
      */
     CheckKey resolve(GroupingKey key, GroupPolicy groupPolicy) {
         JobPolicy policy = groupPolicy.jobPolicy();
-        if (policy.eachGroup() || policy.ruleSettings().runLabels().isPresent()) {
+        if (policy.ruleSettings().runLabels().isPresent()) {
             return keyFromPolicy(key, groupPolicy);
         }
         CheckKey latest = null;

@@ -1,12 +1,9 @@
 package dev.quorumgate.gateway.jobs;
 
 import com.google.common.base.Suppliers;
-import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
-import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.gateway.schedule.Schedule;
-import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.view.Group;
@@ -14,15 +11,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class CheckRuns {
     /** While a job's interval is unknown, reports within this duration count as one run. */
-    static final Duration DEFAULT_RUN_WINDOW = Duration.ofHours(1);
+    private static final Duration DEFAULT_RUN_WINDOW = Duration.ofHours(1);
 
     /**
      * One more than the number of successful runs that clears a flapping alert, because the latest group may still be
@@ -75,6 +69,7 @@ final class CheckRuns {
             if (!runs.groupPolicy().isFailureFree()) {
                 isFailureFree = false;
                 timeDependentResults.addAll(startedRuns.addStarts(runs));
+                timeDependentResults.addAll(startedRuns.findHungProcesses(runs));
                 runs.groupPolicy()
                         .lastSuccessSeconds()
                         .ifPresent(
@@ -136,6 +131,10 @@ final class CheckRuns {
 
     Check check() {
         return check;
+    }
+
+    JobSnapshot job() {
+        return job;
     }
 
     JobPolicy policy() {
@@ -219,7 +218,7 @@ final class CheckRuns {
     }
 
     OptionalLong deadlineAfterLongestGap() {
-        return Deadline.afterLongestGap(firstRunNanos, lastRunNanos, longestGapSeconds, policy().eachGroup());
+        return Deadline.afterLongestGap(firstRunNanos, lastRunNanos, longestGapSeconds);
     }
 
     private Optional<Schedule> schedule() {
@@ -240,71 +239,8 @@ final class CheckRuns {
                         .toNanos();
     }
 
-    /**
-     * Returns whether this check has run at most once, so that automatic grouping lets newer checks supersede it. The
-     * single run may include several pushes and retries.
-     */
-    boolean isOneOff() {
-        // Each stage of a run may send a ping, and the run may last longer than a learned interval.
-        if (!policy().usesAutomaticGrouping() || check.hasSeveralSuccessfulGroups()) {
-            return false;
-        }
-        List<RunResult> allResults = results();
-        long first = allResults.isEmpty()
-                ? firstRunNanos
-                : Math.min(firstRunNanos, allResults.get(0).timeNanos());
-        long last = allResults.isEmpty()
-                ? lastRunNanos
-                : Math.max(lastRunNanos, allResults.get(allResults.size() - 1).timeNanos());
-        long span = Math.max(0, last - first);
-        return span == 0 || span < oneOffWindowNanos();
+    /** Returns whether this check has run at most once. The run may include several pushes and retries. */
+    boolean hasRunOnce() {
+        return historySpan().toNanos() < Math.max(1, runWindowNanos());
     }
-
-    private long oneOffWindowNanos() {
-        boolean isBuild = policy().usesLearnedInterval()
-                && !policy().buildNumberOf(check.latestGroup().key()).isEmpty();
-        return Math.max(runWindowNanos(), isBuild ? DEFAULT_RUN_WINDOW.toNanos() : 0);
-    }
-
-    /** Returns whether the given group of this check has run only once, and can therefore supersede a one-off. */
-    boolean hasRunOnce(GroupRuns group) {
-        return !GroupRuns.mayHaveMultipleRuns(group.group(), Math.max(1, oneOffWindowNanos()));
-    }
-
-    /**
-     * Indexes checks by the schedule, team and environment of the one-offs that they can supersede. A one-off without a
-     * team or environment can be superseded from any team or environment.
-     */
-    static Map<ScheduleScope, List<CheckRuns>> groupByScheduleScope(List<CheckRuns> checks) {
-        Map<ScheduleScope, List<CheckRuns>> checksByScope = new LinkedHashMap<>();
-        checks.forEach(check -> Stream.of(
-                        check.scheduleScope(), new ScheduleScope(check.policy().scheduleKey(), List.of()))
-                .distinct()
-                .forEach(scope -> checksByScope
-                        .computeIfAbsent(scope, any -> new ArrayList<>())
-                        .add(check)));
-        return checksByScope;
-    }
-
-    Optional<List<Label>> ciPipelineLabels() {
-        return policy().scheduleKey().ruleNumber().isEmpty() && isOneOff()
-                ? KeyPatterns.findPipelineLabels(check.key().labels())
-                : Optional.empty();
-    }
-
-    CheckRuns withPolicy(JobPolicy policy, Optional<Job.DeclaredSettings> pingSettings) {
-        return new CheckRuns(new Check(check.key(), policy, pingSettings, check.groups()), job, now);
-    }
-
-    ScheduleScope scheduleScope() {
-        return new ScheduleScope(
-                policy().scheduleKey(),
-                KeyPatterns.teamAndEnvironmentLabels(check.key().labels()));
-    }
-
-    /**
-     * Identifies the checks that share a schedule, team and environment, and can therefore supersede each other's
-     * one-offs.
-     */
-    record ScheduleScope(JobPolicy.ScheduleKey scheduleKey, List<Label> scopeLabels) {}
 }

@@ -10,6 +10,7 @@ import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.select.SelectorMatcher;
+import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.LastSuccess;
@@ -50,7 +51,7 @@ record GroupPolicy(
      * @param healthyUntilSeconds the time, in Unix seconds, before which no group in the leaf is failing or overdue,
      *     unless its whole job misses the learned interval
      */
-    record LeafPolicies(long rulesVersion, List<GroupPolicy> policies, long healthyUntilSeconds) {}
+    record LeafPolicies(ActiveRules rules, List<GroupPolicy> policies, long healthyUntilSeconds) {}
 
     private static final class LeafCache {
         private volatile @Nullable LeafPolicies latest;
@@ -59,7 +60,7 @@ record GroupPolicy(
     static LeafPolicies of(Leaf<GroupingKey, Group> leaf, JobPolicyFactory factory) {
         LeafCache cache = leaf.computeIfAbsent(LeafCache.class, any -> new LeafCache());
         LeafPolicies cached = cache.latest;
-        if (cached == null || cached.rulesVersion != factory.rulesVersion()) {
+        if (cached == null || !factory.hasRulesOf(cached.rules)) {
             List<GroupPolicy> policies = new ArrayList<>(leaf.size());
             GroupPolicy previous = DEFAULT;
             long healthyUntilSeconds = Long.MAX_VALUE;
@@ -74,7 +75,7 @@ record GroupPolicy(
                                         .orElse(healthyUntilSeconds))
                         : 0;
             }
-            cached = new LeafPolicies(factory.rulesVersion(), policies, healthyUntilSeconds);
+            cached = new LeafPolicies(factory.activeRules(), policies, healthyUntilSeconds);
             cache.latest = cached;
         }
         return cached;
@@ -98,7 +99,7 @@ record GroupPolicy(
                 jobPolicy,
                 group.runs().settings(),
                 checkKey.equals(key) ? 0 : checkKey.hash64(),
-                failure == null && lastSuccessSeconds.isEmpty() && GroupRuns.hasOnlySuccesses(group),
+                failure == null && lastSuccessSeconds.isEmpty() && GroupRuns.hasOnlySuccesses(group, jobPolicy),
                 conditions,
                 failure,
                 lastSuccessSeconds);

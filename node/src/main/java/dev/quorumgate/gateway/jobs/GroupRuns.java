@@ -1,7 +1,9 @@
 package dev.quorumgate.gateway.jobs;
 
+import java.util.Optional;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.ProcessHistory;
@@ -30,8 +32,9 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
     enum Presence {
         STORED,
         EXPIRED,
-        /** The group was deleted. Its successes still count, but its failures do not. */
         DELETED,
+        /** The group is only in the trash. Its runs appear in the timeline, but affect no state. */
+        TRASHED,
         /** The push that would have created the group was rejected. */
         NEVER_STORED,
         /** The group is a placeholder for a job that a schedule expects, but that has no matching group. */
@@ -42,13 +45,23 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
         this(group, presence, groupPolicy, lastActivityNanosOf(group));
     }
 
-    static boolean hasOnlySuccesses(Group group) {
+    static boolean hasOnlySuccesses(Group group, JobPolicy policy) {
         RunHistory runs = group.runs();
         return group.isLastPushSuccessful()
                 && runs.pings().openStarts().isEmpty()
                 && areAllSuccessful(runs.pings().finishedRuns())
                 && areAllSuccessful(runs.pushes())
-                && areAllSuccessful(runs.processes().runs());
+                && areAllSuccessful(runs.processes().runs())
+                && runs.processes().runs().stream()
+                        .allMatch(run ->
+                                StartedRuns.findHang(group.key(), run, policy).isEmpty())
+                && (!policy.usesLearnedInterval() || findScheduleError(group).isEmpty());
+    }
+
+    static Optional<RunHistory.RecordedWarning> findScheduleError(Group group) {
+        return group.runs().warnings().stream()
+                .filter(each -> each.warning().kind() == Warning.Kind.SCHEDULE && !group.isDeletedBySelector())
+                .findAny();
     }
 
     private static boolean areAllSuccessful(List<Run> runs) {
@@ -80,6 +93,25 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
 
     GroupingKey key() {
         return group.key();
+    }
+
+    boolean isDeleted() {
+        return presence == Presence.DELETED || presence == Presence.TRASHED;
+    }
+
+    /** Returns whether the group's failures and unfinished runs count. */
+    boolean retainsFailures() {
+        return presence == Presence.DELETED ? group.retainsFailures() : presence != Presence.TRASHED;
+    }
+
+    /** Returns whether a push at the given time may be part of one of the group's runs that has not reported its end. */
+    boolean isInUnfinishedRun(long timeNanos) {
+        return pings().openStarts().stream()
+                .anyMatch(start -> start.timeNanos() <= timeNanos
+                        && !pings().hasArrivedAfterEnd(start)
+                        && pings().finishedRuns().stream()
+                                .noneMatch(run -> run.startOrEndNanos() > start.timeNanos()
+                                        && run.startOrEndNanos() <= timeNanos));
     }
 
     private static long lastActivityNanosOf(Group group) {
@@ -234,8 +266,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
 
     RunResult createResult(
             RunResult.Source source, long startNanos, long timeNanos, String host, @Nullable FailureCause failure) {
-        return new RunResult(
-                source, key(), startNanos, timeNanos, host, failure, failure == null || presence != Presence.DELETED);
+        return new RunResult(source, key(), startNanos, timeNanos, host, failure, failure == null || retainsFailures());
     }
 
     private RunResult createResult(RunResult.Source source, Run run, String output, boolean isFailureActive) {
@@ -246,6 +277,6 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
                 run.timeNanos(),
                 run.host(),
                 run.isFailure() ? FailureCause.of(key(), run, output) : null,
-                !run.isFailure() || (isFailureActive && presence != Presence.DELETED));
+                !run.isFailure() || (isFailureActive && retainsFailures()));
     }
 }

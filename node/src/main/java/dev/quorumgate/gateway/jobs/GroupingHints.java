@@ -1,88 +1,62 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.text.Utf16;
-import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.view.StateView;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Tells users where automatic grouping has affected a job, or where its {@code run_labels} may be incomplete. */
-final class GroupingHints {
+/** Shows users where automatic grouping has merged a job's groups, and where its {@code run_labels} may be incomplete. */
+public final class GroupingHints {
     private static final int NAME_LENGTH_MAX = 300;
-    private static final String RUN_LABELS_ADVICE =
-            "set run_labels to the labels that change from run to run, or to an empty list.";
+    private static final int JOBS_MAX = 20;
 
     private GroupingHints() {}
 
-    /** Returns the hints for a job: at most one sentence for each effect of grouping, with one check as an example. */
     static List<String> of(JobEvaluation evaluation) {
-        return Stream.of(
-                        describeDowngradedAlert(evaluation),
-                        describeClearedFailure(evaluation),
-                        describeSupersededOneOff(evaluation),
-                        describeMergedGroups(evaluation),
-                        describeMissingRunLabels(evaluation))
-                .flatMap(Optional::stream)
-                .toList();
-    }
-
-    private static Optional<String> describeMergedGroups(JobEvaluation evaluation) {
-        return evaluation.checks().stream()
-                .filter(check -> check.check().exists() && check.check().hasAutoMergedGroups())
+        Optional<String> changingLabels = JobAlert.of(evaluation).stream()
+                .filter(alert -> !alert.changingLabels().isEmpty())
+                .findFirst()
+                .map(alert -> "This job's " + ChangingLabels.describe(alert.changingLabels())
+                        + ". Otherwise, repair or retire the failing and overdue checks.");
+        Optional<String> mergedGroups = evaluation.checks().stream()
+                .filter(check -> evaluation.isListed(check) && check.check().hasAutoMergedGroups())
                 .filter(check -> check.check().firstRunNanosByGroup().size() > 1)
                 .findFirst()
-                .map(check -> "Automatic grouping has merged several groups into the check " + formatCheckKey(check)
-                        + "; if they do different work, " + RUN_LABELS_ADVICE);
+                .map(
+                        check -> "Automatic grouping has merged several groups into the check "
+                                + Utf16.truncate(
+                                        Label.format(
+                                                check.check().key().labels().labels()),
+                                        NAME_LENGTH_MAX)
+                                + "; if they do different work, set run_labels to the labels that change from run to run, or to an empty list.");
+        return Stream.concat(changingLabels.stream(), mergedGroups.stream()).toList();
     }
 
-    private static Optional<String> describeClearedFailure(JobEvaluation evaluation) {
-        return evaluation.checks().stream()
-                .filter(evaluation::isSuperseded)
-                .findFirst()
-                .map(check -> "Automatic grouping has cleared the failure of " + formatCheckKey(check)
-                        + ", because that group or host ran only once and two new ones have succeeded since; to keep such failures, "
-                        + RUN_LABELS_ADVICE);
-    }
-
-    private static Optional<String> describeDowngradedAlert(JobEvaluation evaluation) {
-        return evaluation.missedRuns().stream()
-                .filter(missed -> missed.latestCheck().policy().usesLearnedInterval())
-                .map(missed -> missed.checks().get(0))
-                .filter(check -> check.policy().hasSharedSchedule())
-                .findFirst()
-                .map(check -> formatCheckKey(check) + " has missed the schedule of rule "
-                        + check.policy().scheduleKey().ruleNumber().orElseThrow()
-                        + ", but another group has met it, so the alert has the default severity info; for a normal alert, edit that rule and "
-                        + RUN_LABELS_ADVICE);
-    }
-
-    private static Optional<String> describeSupersededOneOff(JobEvaluation evaluation) {
-        return evaluation.checks().stream()
-                .filter(check -> check.policy().scheduleOrigin() == Job.Origin.PING
-                        && evaluation.stateOf(check) == Job.State.OK
-                        && check.isOneOff())
-                .filter(check ->
-                        ExpectedRun.findMissed(List.of(check), evaluation.now()).isPresent())
-                .findFirst()
-                .map(check -> "Automatic grouping no longer expects " + formatCheckKey(check)
-                        + ", because it ran only once and new groups have run since; to monitor each host, "
-                        + RUN_LABELS_ADVICE);
-    }
-
-    private static Optional<String> describeMissingRunLabels(JobEvaluation evaluation) {
-        return evaluation.missedRuns().stream()
-                .map(ExpectedRun::latestCheck)
-                .filter(check -> !check.policy().usesAutomaticGrouping()
-                        && check.lastRunNanos() != 0
-                        && check.historySpan().toNanos() < check.runWindowNanos())
-                .skip(1)
-                .findFirst()
-                .map(check -> "Several overdue checks ran only once, such as " + formatCheckKey(check)
-                        + "; if one of these labels changes from run to run, add it to run_labels.");
-    }
-
-    private static String formatCheckKey(CheckRuns check) {
-        return Utf16.truncate(Label.format(check.check().key().labels().labels()), NAME_LENGTH_MAX);
+    /** Returns a warning for each job with an alert that {@code run_labels} may clear, up to a limit. */
+    public static List<String> findWarnings(StateView view, Instant now) {
+        SortedMap<String, List<String>> labelsByJob = new TreeMap<>();
+        for (JobAlert alert : JobProblems.of(view, now).alerts()) {
+            if (!alert.changingLabels().isEmpty() && !alert.isFromLearnedInterval()) {
+                labelsByJob.putIfAbsent(alert.job(), alert.changingLabels());
+            }
+        }
+        List<String> warnings = new ArrayList<>();
+        labelsByJob.entrySet().stream()
+                .limit(JOBS_MAX)
+                .forEach(job -> warnings.add("the job " + GoQuote.quote(Utf16.truncate(job.getKey(), NAME_LENGTH_MAX))
+                        + " has failing or overdue checks, and its "
+                        + Utf16.truncate(ChangingLabels.describe(job.getValue()), NAME_LENGTH_MAX)));
+        if (labelsByJob.size() > JOBS_MAX) {
+            warnings.add(
+                    labelsByJob.size() - JOBS_MAX + " more jobs may need run_labels; their alerts name the labels");
+        }
+        return warnings;
     }
 }

@@ -5,15 +5,20 @@ import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.ScheduleSpec;
+import dev.quorumgate.state.select.SelectorMatcher;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -22,10 +27,17 @@ import java.util.stream.Stream;
  * @param id an ID that is stable while the problem lasts, even if the cause or the container changes
  * @param cause the name of a {@link FailureCause}'s cause, or {@code flaky} or {@code overdue}
  * @param reason a human-readable sentence, which never contains run output
+ * @param changingLabels the labels that seem to belong in {@code run_labels}, or an empty list
  * @param rank the alert's position among its job's alerts
  */
 public record JobAlert(
-        long id, SortedMap<String, String> labels, String cause, String reason, Instant since, int rank) {
+        long id,
+        SortedMap<String, String> labels,
+        String cause,
+        String reason,
+        Instant since,
+        List<String> changingLabels,
+        int rank) {
     static final int ALERTS_PER_JOB_MAX = 100;
 
     private static final String OVERDUE = "overdue";
@@ -36,9 +48,24 @@ public record JobAlert(
      *
      * @param key the labels that identify the problem for as long as it lasts
      * @param locationLabels the labels to show in the alert's reason
+     * @param changingLabels finds the labels that seem to change; lazy, because only some problems become alerts
      */
     private record Problem(
-            GroupingKey key, CheckRuns check, List<Label> locationLabels, String cause, String reason, Instant since) {}
+            GroupingKey key,
+            CheckRuns check,
+            List<Label> locationLabels,
+            String cause,
+            String reason,
+            Instant since,
+            Supplier<List<String>> changingLabels) {}
+
+    String job() {
+        return labels.getOrDefault(AlertLabels.PREFIX + GroupingKey.JOB, "");
+    }
+
+    boolean isFromLearnedInterval() {
+        return rank >= ALERTS_PER_JOB_MAX;
+    }
 
     static List<JobAlert> of(JobEvaluation evaluation) {
         List<Problem> problems = new ArrayList<>();
@@ -53,30 +80,17 @@ public record JobAlert(
                             groupAndHostLabels(failure),
                             failure.cause().lowerCaseName(),
                             failure.reason(),
-                            Instant.ofEpochSecond(0, failure.timeNanos()))));
+                            Instant.ofEpochSecond(0, failure.timeNanos()),
+                            () -> evaluation.changingLabels().findFor(check))));
             evaluation
                     .detectFlapping(check)
-                    .ifPresent(flaky -> problems.add(
-                            new Problem(key, check, key.labels(), "flaky", flaky.reason(), evaluation.now())));
+                    .ifPresent(flaky -> problems.add(new Problem(
+                            key, check, key.labels(), "flaky", flaky.reason(), evaluation.now(), List::of)));
         }
-        for (ExpectedRun missed : evaluation.missedRuns()) {
-            // Any of the checks could have satisfied the schedule, so the alert has only their common labels.
-            List<Label> commonLabels =
-                    new ArrayList<>(missed.latestCheck().check().key().labels().labels());
-            missed.checks()
-                    .forEach(check ->
-                            commonLabels.retainAll(check.check().key().labels().labels()));
-            problems.add(new Problem(
-                    GroupingKey.of(commonLabels),
-                    missed.latestCheck(),
-                    commonLabels,
-                    OVERDUE,
-                    "a run was due at " + missed.due().expectedAt(),
-                    missed.due().overdueAt()));
-        }
+        groupMissedRuns(evaluation).forEach(missed -> problems.add(toProblem(missed, evaluation)));
         // Sorting by key keeps the same alerts firing while a large fleet fails repeatedly. Learned-interval alerts
         // come last, so they evict no other alert.
-        problems.sort(Comparator.comparing(JobAlert::isFromLearnedInterval)
+        problems.sort(Comparator.comparing((Problem problem) -> isFromLearnedInterval(problem))
                 .thenComparing(Problem::key)
                 .thenComparing(Problem::since));
         Map<Long, JobAlert> alerts = new LinkedHashMap<>();
@@ -87,16 +101,65 @@ public record JobAlert(
         return List.copyOf(alerts.values());
     }
 
+    /**
+     * Returns the missed runs of each alert. Checks that ran only once share an alert, because each may be an old run
+     * with its own ID. They do not if the alert would then miss its team.
+     */
+    private static Collection<List<ExpectedRun>> groupMissedRuns(JobEvaluation evaluation) {
+        Map<Object, List<ExpectedRun>> byAlert = new LinkedHashMap<>();
+        for (ExpectedRun missed : evaluation.missedRuns()) {
+            CheckRuns check = missed.latestCheck();
+            GroupingKey key = check.check().latestGroup().key();
+            Object alert = missed.isPerCheck() && check.hasRunOnce()
+                    ? List.of(
+                            key.labels().stream()
+                                    .filter(label -> label.name().equals(AlertLabels.TEAM))
+                                    .toList(),
+                            evaluation.snapshot().rules().findSetting(key, Rule::labels, SelectorMatcher.DIRECT))
+                    : check;
+            byAlert.computeIfAbsent(alert, any -> new ArrayList<>()).add(missed);
+        }
+        return byAlert.values();
+    }
+
+    /** Returns the problem of missed runs, which has only the common labels of their checks. */
+    private static Problem toProblem(List<ExpectedRun> missed, JobEvaluation evaluation) {
+        ExpectedRun first = Collections.min(
+                missed, Comparator.comparingLong(each -> each.due().overdue()));
+        CheckRuns check = first.latestCheck();
+        List<CheckRuns> checks =
+                missed.stream().flatMap(each -> each.checks().stream()).toList();
+        List<Label> labels = check.check().key().labels().labels();
+        List<Label> common = new ArrayList<>(labels);
+        checks.forEach(each -> common.retainAll(each.check().key().labels().labels()));
+        boolean isShared = missed.size() > 1;
+        return new Problem(
+                GroupingKey.of(common),
+                check,
+                isShared ? labels : common,
+                OVERDUE,
+                (isShared ? "several checks ran only once and are overdue; the first run" : "a run") + " was due at "
+                        + first.due().expectedAt(),
+                first.due().overdueAt(),
+                () -> isShared
+                        ? ChangingLabels.findAmong(checks)
+                        : first.isPerCheck() ? evaluation.changingLabels().findFor(check) : List.of());
+    }
+
     private static JobAlert of(Problem problem, Rules rules, int rank) {
         Check check = problem.check.check();
         List<Label> locationLabels = problem.locationLabels.stream()
                 .filter(label ->
                         !label.name().equals(GroupingKey.JOB) && !label.value().isEmpty())
                 .toList();
+        List<String> changingLabels = problem.changingLabels.get();
         String reason = Utf16.truncate(problem.reason.lines().findFirst().orElse(""), REASON_LENGTH_MAX)
                 + (locationLabels.isEmpty()
                         ? ""
-                        : " on " + Utf16.truncate(Label.format(locationLabels), REASON_LENGTH_MAX));
+                        : " on " + Utf16.truncate(Label.format(locationLabels), REASON_LENGTH_MAX))
+                + (changingLabels.isEmpty()
+                        ? ""
+                        : "; " + Utf16.truncate(ChangingLabels.describe(changingLabels), REASON_LENGTH_MAX));
         List<Label> routingLabels = check.stableLabels();
         routingLabels.retainAll(problem.key.labels());
         SortedMap<String, String> labels =
@@ -114,6 +177,7 @@ public record JobAlert(
                 problem.cause,
                 reason,
                 problem.since,
+                changingLabels,
                 isFromLearnedInterval(problem) ? ALERTS_PER_JOB_MAX + rank : rank);
     }
 

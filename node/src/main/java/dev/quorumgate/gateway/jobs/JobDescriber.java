@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,18 +89,11 @@ record JobDescriber(
     }
 
     private List<CheckRuns> sortChecksWorstFirst() {
-        Map<CheckRuns, Integer> ranks = new LinkedHashMap<>();
-        evaluation.checks().stream()
-                .filter(check -> check.check().exists())
-                .forEach(check -> ranks.put(
-                        check,
-                        2 * evaluation.stateOf(check).rank()
-                                - (new StateExplanations(evaluation).hasMissedSharedSchedule(check) ? 1 : 0)));
-        return ranks.entrySet().stream()
-                .sorted(Map.Entry.<CheckRuns, Integer>comparingByValue()
-                        .thenComparingLong(
-                                each -> -each.getKey().check().latestGroup().lastActivityNanos()))
-                .map(Map.Entry::getKey)
+        return evaluation.checks().stream()
+                .filter(evaluation::isListed)
+                .sorted(Comparator.<CheckRuns>comparingInt(
+                                check -> evaluation.stateOf(check).rank())
+                        .thenComparingLong(check -> -check.check().latestGroup().lastActivityNanos()))
                 .toList();
     }
 
@@ -114,13 +106,9 @@ record JobDescriber(
                 explanations.explainState(check),
                 canSeeAllGroups || !check.check().hasGroupWith(GroupRuns.Presence.AWAITED) ? check.lastRunNanos() : 0,
                 findCheckLastSuccess(check, () -> runs),
-                evaluation
-                        .expectedRunOf(check)
-                        .or(() -> findSharedExpectedRun(check))
-                        .flatMap(this::toExpectation),
+                evaluation.expectedRunOf(check).flatMap(this::toExpectation),
                 evaluation.failureOf(check).map(ActiveFailures.Failure::cause),
                 evaluation.detectFlapping(check),
-                explanations.hasMissedSharedSchedule(check),
                 check.startedRuns().runningSince(),
                 runs,
                 collectRecentResults(List.of(check)),
@@ -129,13 +117,12 @@ record JobDescriber(
     }
 
     /**
-     * Returns the last success of the check that determines the job's state. For a one-off, falls back to the job's
-     * runs, because earlier runs belong to other checks.
+     * Returns the last success of the check that determines the job's state. For a placeholder, falls back to the
+     * job's runs, because their groups are gone.
      */
     private Optional<Instant> findJobLastSuccess(CheckRuns worstCheck, List<PastRun> runs) {
         boolean isOnlyCheck = evaluation.checks().size() == 1;
-        boolean hasPredecessors =
-                isOnlyCheck ? worstCheck.check().hasGroupWith(GroupRuns.Presence.AWAITED) : worstCheck.isOneOff();
+        boolean hasPredecessors = isOnlyCheck && worstCheck.check().hasGroupWith(GroupRuns.Presence.AWAITED);
         return findCheckLastSuccess(worstCheck, () -> isOnlyCheck ? runs : buildCheckTimeline(worstCheck))
                 .or(() -> hasPredecessors ? LastSuccessFinder.findInRuns(runs) : Optional.empty());
     }
@@ -147,18 +134,6 @@ record JobDescriber(
         boolean hasJobHistory = canSeeAllGroups && evaluation.checks().size() == 1;
         return LastSuccessFinder.findForCheck(
                 check, () -> hasJobHistory || RunTimeline.pushHistoryOf(check).isPresent() ? runs.get() : List.of());
-    }
-
-    /** Returns the next expected run for a check whose schedule is satisfied by other checks. */
-    private Optional<ExpectedRun> findSharedExpectedRun(CheckRuns check) {
-        return evaluation.expectedRuns().stream()
-                .limit(CHECKS_MAX)
-                .filter(each -> !check.policy().usesLearnedInterval()
-                        && each.latestCheck()
-                                .policy()
-                                .scheduleKey()
-                                .equals(check.policy().scheduleKey()))
-                .max(Comparator.comparingLong(each -> each.due().overdue()));
     }
 
     private Optional<Job.DeclaredSettings> visiblePingSettings(CheckRuns check) {
@@ -253,17 +228,10 @@ record JobDescriber(
         return hasSeveralExpected ? MissedRuns.markMissed(runs, evaluation) : runs;
     }
 
-    /**
-     * Builds the run timeline of a single check. A one-off that shares its schedule with other checks shows no missed
-     * runs.
-     */
+    /** Builds the run timeline of a single check. A check that ran once does not miss the runs of a learned interval. */
     private List<PastRun> buildCheckTimeline(CheckRuns check) {
-        Optional<ExpectedRun> expected = evaluation
-                .expectedRunOf(check)
-                .filter(run -> run.checks().size() == 1 || !check.isOneOff())
-                .flatMap(run -> run.checks().size() > 1 && check.policy().hasSharedSchedule()
-                        ? ExpectedRun.fromDeclaredSchedule(List.of(check), true)
-                        : Optional.of(run));
+        Optional<ExpectedRun> expected =
+                evaluation.expectedRunOf(check).filter(run -> run.checks().size() == 1 || !check.hasRunOnce());
         return new RunTimeline(
                         List.of(check),
                         RunTimeline.pushHistoryOf(check),
@@ -274,9 +242,8 @@ record JobDescriber(
 
     private Job.OverdueChecks summarizeOverdueChecks() {
         // If a job has only one check, the check need not be listed.
-        Predicate<ExpectedRun> isOneOfSeveral = each -> each.isPerCheck()
-                && (evaluation.checks().size() > 1
-                        || each.latestCheck().policy().eachGroup());
+        Predicate<ExpectedRun> isOneOfSeveral =
+                each -> each.isPerCheck() && evaluation.checks().size() > 1;
         List<Job.OverdueCheck> overdue = evaluation.missedRuns().stream()
                 .filter(isOneOfSeveral)
                 .map(each -> new Job.OverdueCheck(
@@ -303,16 +270,16 @@ record JobDescriber(
                 .reduce(FailureCause::mostRecent);
     }
 
-    /** Returns the latest warning of each kind. */
+    /** Returns the latest warning of each kind. An invalid schedule is already among the invalid settings. */
     private List<Job.TimedWarning> collectLatestWarnings() {
         Map<Warning.Kind, Job.TimedWarning> latest = new EnumMap<>(Warning.Kind.class);
         evaluation.snapshot().checks().stream()
                 .flatMap(check -> check.groups().stream())
-                .filter(each ->
-                        !each.group().runs().warnings().isEmpty() && each.presence() != GroupRuns.Presence.DELETED)
+                .filter(each -> !each.group().runs().warnings().isEmpty() && !each.isDeleted())
                 .map(GroupRuns::group)
                 .flatMap(group -> group.runs().warnings().stream()
-                        .filter(each -> !each.isStale(group.pushTimeNanos()))
+                        .filter(each -> !each.isStale(group.pushTimeNanos())
+                                && each.warning().kind() != Warning.Kind.SCHEDULE)
                         .map(each -> new Job.TimedWarning(
                                 evaluation.snapshot().redactor().redact(group.key(), each.warning()),
                                 each.timeNanos())))

@@ -2,7 +2,6 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
-import dev.quorumgate.metrics.model.Label;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The states (failing, overdue, new or ok) of a job and its checks at a given instant. */
 final class JobEvaluation {
@@ -18,44 +18,26 @@ final class JobEvaluation {
     private final Instant now;
     private final List<CheckRuns> checks = new ArrayList<>();
     private final Map<CheckRuns, ActiveFailures.Failure> failures = new LinkedHashMap<>();
-    private final ActiveFailures activeFailures;
     private final List<ExpectedRun> expectedRuns;
     private final Map<CheckRuns, ExpectedRun> expectedRunByCheck = new HashMap<>();
+
+    private @Nullable ChangingLabels changingLabels;
 
     JobEvaluation(JobSnapshot snapshot, Instant now) {
         this.snapshot = snapshot;
         this.now = now;
         snapshot.checks().forEach(check -> checks.add(new CheckRuns(check, snapshot, now)));
-        inheritLatestBuildSchedule();
-        this.activeFailures = new ActiveFailures(checks);
-        checks.forEach(check -> activeFailures.findFailure(check).ifPresent(failure -> failures.put(check, failure)));
-        this.expectedRuns = ExpectedRun.findAll(checks, snapshot, now, /* isWholeJob= */ true);
+        checks.forEach(check -> ActiveFailures.findFailure(check).ifPresent(failure -> failures.put(check, failure)));
+        this.expectedRuns = ExpectedRun.findAll(checks, snapshot, now);
         expectedRuns.forEach(expectedRun ->
                 expectedRun.checks().forEach(check -> expectedRunByCheck.putIfAbsent(check, expectedRun)));
     }
 
-    /**
-     * Makes older one-off builds inherit the schedule of their pipeline's latest build. A build whose number is not a
-     * wildcard never declares a schedule again, and nothing would satisfy its old schedule.
-     */
-    private void inheritLatestBuildSchedule() {
-        Map<List<Label>, Check> latestByPipeline = new HashMap<>();
-        checks.stream()
-                .filter(each -> checks.size() > 1 && each.check().pingSettings().isPresent())
-                .sorted(Comparator.comparingLong(
-                        each -> each.check().latestGroup().lastActivityNanos()))
-                .forEach(each ->
-                        each.ciPipelineLabels().ifPresent(labels -> latestByPipeline.put(labels, each.check())));
-        checks.replaceAll(each -> latestByPipeline.isEmpty()
-                ? each
-                : each.ciPipelineLabels()
-                        .map(latestByPipeline::get)
-                        .filter(latestBuild -> !latestBuild
-                                .policy()
-                                .scheduleKey()
-                                .equals(each.policy().scheduleKey()))
-                        .map(latestBuild -> each.withPolicy(latestBuild.policy(), latestBuild.pingSettings()))
-                        .orElse(each));
+    /** Returns whether a check is shown. Deleting its groups does not end a failure or a run in progress. */
+    boolean isListed(CheckRuns check) {
+        return check.check().exists()
+                || failures.containsKey(check)
+                || check.startedRuns().runningSince().isPresent();
     }
 
     Job.State stateOf(CheckRuns check) {
@@ -68,12 +50,7 @@ final class JobEvaluation {
         }
         boolean canBeEvaluated = check.policy().usesLearnedInterval()
                 ? expectedRun.isPresent() || snapshot.learnedDueTime().isPresent()
-                : check.policy().schedule().isEmpty()
-                        || expectedRun
-                                        .map(ExpectedRun::latestCheck)
-                                        .orElse(check)
-                                        .lastRunNanos()
-                                != 0;
+                : check.policy().schedule().isEmpty() || check.lastRunNanos() != 0;
         return canBeEvaluated ? Job.State.OK : Job.State.NEW;
     }
 
@@ -81,7 +58,7 @@ final class JobEvaluation {
     Job.State state() {
         Job.State worst = Job.State.NEW;
         for (CheckRuns check : checks) {
-            Job.State state = check.check().exists() ? stateOf(check) : Job.State.NEW;
+            Job.State state = isListed(check) ? stateOf(check) : Job.State.NEW;
             worst = worst == Job.State.NEW || state.rank() < worst.rank() ? state : worst;
         }
         return worst;
@@ -155,11 +132,6 @@ final class JobEvaluation {
         return Optional.ofNullable(failures.get(check));
     }
 
-    /** Returns whether the check would be failing if newer one-offs had not succeeded. */
-    boolean isSuperseded(CheckRuns check) {
-        return activeFailures.isSuperseded(check) && !failures.containsKey(check);
-    }
-
     Optional<Job.FlappingCheck> detectFlapping(CheckRuns check) {
         return failures.containsKey(check) ? Optional.empty() : ActiveFailures.detectFlapping(check);
     }
@@ -180,6 +152,13 @@ final class JobEvaluation {
     /** Returns the job's checks, including checks that ended when their groups were deleted. */
     List<CheckRuns> checks() {
         return checks;
+    }
+
+    ChangingLabels changingLabels() {
+        if (changingLabels == null) {
+            changingLabels = new ChangingLabels(this);
+        }
+        return changingLabels;
     }
 
     JobSnapshot snapshot() {

@@ -20,14 +20,13 @@ record JobPolicy(
         ScheduleKey scheduleKey,
         JobSettings ruleSettings,
         JobSettings pingSettings,
-        boolean eachGroup,
         Optional<Schedule> schedule,
         Duration interval) {
-    static final JobPolicy NONE = new JobPolicy(
-            ScheduleKey.LEARNED, JobSettings.NONE, JobSettings.NONE, false, Optional.empty(), Duration.ZERO);
+    static final JobPolicy NONE =
+            new JobPolicy(ScheduleKey.LEARNED, JobSettings.NONE, JobSettings.NONE, Optional.empty(), Duration.ZERO);
 
     /**
-     * Identifies a schedule and the rule that sets it. Checks with equal keys can satisfy each other's schedule.
+     * Identifies a schedule and the rule that sets it.
      *
      * @param ruleNumber the number of the rule that sets the schedule, or empty if no rule does
      * @param appliedAtSeconds when the rule took effect, in Unix seconds, or 0 if unknown
@@ -36,20 +35,14 @@ record JobPolicy(
         static final ScheduleKey LEARNED = new ScheduleKey(Optional.empty(), Optional.empty(), 0);
     }
 
-    static JobPolicy of(
-            ScheduleKey scheduleKey, JobSettings ruleSettings, JobSettings pingSettings, boolean eachGroup) {
+    static JobPolicy of(ScheduleKey scheduleKey, JobSettings ruleSettings, JobSettings pingSettings) {
         Optional<Schedule> schedule = scheduleKey.spec().flatMap(Schedule::of);
         return new JobPolicy(
                 scheduleKey,
                 ruleSettings,
                 pingSettings,
-                eachGroup,
                 schedule,
                 schedule.map(Schedule::interval).orElse(Duration.ZERO));
-    }
-
-    JobPolicy withoutRule() {
-        return of(new ScheduleKey(pingSettings.schedule(), Optional.empty(), 0), JobSettings.NONE, pingSettings, false);
     }
 
     Job.Origin scheduleOrigin() {
@@ -81,16 +74,12 @@ record JobPolicy(
     }
 
     Optional<List<String>> runLabels() {
-        return ruleSettings.runLabels().isPresent()
-                ? ruleSettings.runLabels()
-                : eachGroup ? Optional.of(List.of()) : pingSettings.runLabels();
+        return ruleSettings.runLabels().isPresent() ? ruleSettings.runLabels() : pingSettings.runLabels();
     }
 
     /** Returns whether automatic grouping applies. Otherwise no result may depend on what a label value looks like. */
     boolean usesAutomaticGrouping() {
-        return ruleSettings.runLabels().isEmpty()
-                && !eachGroup
-                && pingSettings.runLabels().isEmpty();
+        return runLabels().isEmpty();
     }
 
     /**
@@ -99,15 +88,5 @@ record JobPolicy(
      */
     String buildNumberOf(GroupingKey key) {
         return usesAutomaticGrouping() ? KeyPatterns.extractBuildNumber(key) : "";
-    }
-
-    /** Returns whether a run of any matching group satisfies the rule's schedule. */
-    boolean hasSharedSchedule() {
-        return scheduleKey.ruleNumber.isPresent() && usesAutomaticGrouping();
-    }
-
-    /** Returns whether a check is still expected to run after its groups have been deleted. */
-    boolean isExpectedAfterDeletion() {
-        return schedule.isPresent() && !eachGroup && !hasSharedSchedule();
     }
 }

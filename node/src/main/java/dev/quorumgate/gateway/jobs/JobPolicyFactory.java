@@ -48,8 +48,14 @@ final class JobPolicyFactory {
         return hasJobRules;
     }
 
-    long rulesVersion() {
-        return activeRules.version();
+    ActiveRules activeRules() {
+        return activeRules;
+    }
+
+    /** Returns whether the other rules give the same policies. A preview can have the version of other rules. */
+    @SuppressWarnings("ReferenceEquality") // called for each tree leaf
+    boolean hasRulesOf(ActiveRules other) {
+        return other.version() == activeRules.version() && other.document() == rules();
     }
 
     <T> Optional<T> findRuleSetting(GroupingKey key, Function<Rule, Optional<T>> setting) {
@@ -83,11 +89,19 @@ final class JobPolicyFactory {
                 findRuleSetting(key, Rule::grace),
                 findRuleSetting(key, Rule::maxDuration),
                 findRuleSetting(key, Rule::failAfter),
-                findRuleSetting(key, Rule::runLabels));
-        boolean eachGroup = findRuleSetting(key, Rule::eachGroup).orElse(false);
+                findRunLabels(key));
         return policies.computeIfAbsent(
-                List.of(ruleIndex, ruleSettings, pingSettings, eachGroup),
-                any -> JobPolicy.of(scheduleKey, ruleSettings, pingSettings, eachGroup));
+                List.of(ruleIndex, ruleSettings, pingSettings),
+                any -> JobPolicy.of(scheduleKey, ruleSettings, pingSettings));
+    }
+
+    /** Reads {@code each_group: true} as an empty list, unless an earlier stored rule exempts the group with false. */
+    private Optional<List<String>> findRunLabels(GroupingKey key) {
+        boolean isEachGroup = findRuleSetting(key, Rule::eachGroup).orElse(false);
+        return findRuleSetting(
+                key,
+                rule -> rule.runLabels()
+                        .or(() -> rule.eachGroup().filter(any -> isEachGroup).map(any -> List.of())));
     }
 
     /** A rule that names a job exactly, and so expects the job to run even if it has no groups. */

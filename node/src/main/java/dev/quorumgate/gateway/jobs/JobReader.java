@@ -36,6 +36,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -256,6 +257,7 @@ final class JobReader {
             boolean isRelevant = (stored == null || stored.lastRunNanos() == 0)
                     && (groupPolicy.jobPolicy().schedule().isPresent()
                             || pushHistoryOf(job).isPresent()
+                            || runCountersOf(job).hasPinged()
                             || nowNanos - tombstone.lastActivityNanos() < EXPIRED_RETENTION_NANOS);
             if (isRelevant) {
                 selector.offer(group, tombstone.presence(), groupPolicy);
@@ -304,7 +306,9 @@ final class JobReader {
             if (keys.stream().noneMatch(rule.selector()::matches)) {
                 long last = keys.isEmpty() && expectingRules.size() == 1
                         ? jobLastRunNanos
-                        : findTrashedGroups(job).stream()
+                        : Stream.concat(
+                                        findTrashedGroups(job).stream(),
+                                        checks.stream().flatMap(check -> check.groups().stream()))
                                 .filter(each -> rule.selector().matches(each.key()))
                                 .mapToLong(each -> each.group().lastRunNanos())
                                 .max()
@@ -353,7 +357,7 @@ final class JobReader {
                         .isEmpty())
                 .sorted(Comparator.comparingLong(each -> -each.group().lastRunNanos()))
                 .limit(RunHistory.RUNS_MAX)
-                .map(each -> toGroupRuns(each.group(), GroupRuns.Presence.DELETED))
+                .map(each -> toGroupRuns(each.group(), GroupRuns.Presence.TRASHED))
                 .toList();
     }
 

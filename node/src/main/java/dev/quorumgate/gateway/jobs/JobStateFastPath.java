@@ -1,10 +1,8 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.gateway.schedule.DueTime;
-import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.view.Group;
 import java.time.Instant;
 import java.util.List;
@@ -24,13 +22,6 @@ final class JobStateFastPath {
     private boolean isEligible;
     private boolean mayHaveOverdueGroup;
 
-    /**
-     * Whether all groups are one-offs of the same team and environment, so that the latest group satisfies the schedule
-     * for all.
-     */
-    private boolean areOneOffs;
-
-    private List<Label> scope = List.of();
     private int groupCount;
     private long lastRunNanos;
 
@@ -39,9 +30,6 @@ final class JobStateFastPath {
         this.prefilter = prefilter;
         this.groupPolicy = firstPolicy;
         this.isEligible = firstPolicy.isFailureFree();
-        this.areOneOffs = firstPolicy.checkKeyHash() == 0
-                && firstPolicy.jobPolicy().usesAutomaticGrouping()
-                && firstPolicy.jobPolicy().scheduleOrigin() == Job.Origin.PING;
     }
 
     String job() {
@@ -58,21 +46,9 @@ final class JobStateFastPath {
             groupPolicy = nextPolicy;
             groupCount++;
             lastRunNanos = Math.max(lastRunNanos, group.lastRunNanos());
-            areOneOffs = areOneOffs && isOneOffInSameScope(group);
             mayHaveOverdueGroup = mayHaveOverdueGroup
-                    || (nextPolicy.checkKeyHash() == 0
-                            && prefilter.mayBeOverdueIndividually(group, nextPolicy.jobPolicy()));
+                    || (nextPolicy.checkKeyHash() == 0 && prefilter.mayBeOverdue(group, nextPolicy.jobPolicy()));
         }
-    }
-
-    private boolean isOneOffInSameScope(Group group) {
-        List<Label> previous = scope;
-        scope = KeyPatterns.teamAndEnvironmentLabels(group.key());
-        return !group.hasExports()
-                && !group.isExpired()
-                && (groupCount == 1 || scope.equals(previous))
-                && !GroupRuns.mayHaveMultipleRuns(
-                        group, groupPolicy.jobPolicy().interval().toNanos() / 2);
     }
 
     /** Returns the job's state, or null if a full {@link JobEvaluation} is needed. */
@@ -84,7 +60,7 @@ final class JobStateFastPath {
         for (JobPolicyFactory.ExpectedJobRule rule : expectingRules) {
             isEligible &= rule.policy().scheduleKey().equals(policy.scheduleKey());
         }
-        if (!isEligible || lastRunNanos == 0 || (mayHaveOverdueGroup && policy.eachGroup())) {
+        if (!isEligible || lastRunNanos == 0) {
             return null;
         }
         Optional<DueTime> learned = policy.usesLearnedInterval() ? learnedDue.apply(job) : Optional.empty();
@@ -94,6 +70,6 @@ final class JobStateFastPath {
         boolean mayBeOverdue = learned.isPresent()
                 ? Deadline.of(learned.get(), policy.grace(), List.of()).isOverdue(now)
                 : prefilter.mayBeOverdue(lastRunNanos, policy);
-        return mayBeOverdue || (mayHaveOverdueGroup && groupCount > 1 && !areOneOffs) ? null : Job.State.OK;
+        return mayBeOverdue || (mayHaveOverdueGroup && groupCount > 1) ? null : Job.State.OK;
     }
 }

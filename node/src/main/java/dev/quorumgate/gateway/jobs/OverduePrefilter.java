@@ -31,22 +31,8 @@ final class OverduePrefilter {
         this.now = now;
     }
 
-    /**
-     * Returns whether a group may be overdue while other groups satisfy its rule's schedule. Under a shared schedule,
-     * only the group's ping schedule or run intervals can cause that.
-     */
-    boolean mayBeOverdueIndividually(Group group, JobPolicy policy) {
-        boolean hasSeparateDeadline = !policy.hasSharedSchedule()
-                || policy.pingSettings().schedule().isPresent()
-                || hasExceededLongestGap(group);
-        return hasSeparateDeadline && mayBeOverdue(group, policy);
-    }
-
     boolean mayBeOverdue(Group group, JobPolicy policy) {
-        if (policy.usesLearnedInterval()) {
-            return policy.eachGroup() || hasExceededLongestGap(group);
-        }
-        return mayBeOverdue(group.lastRunNanos(), policy);
+        return policy.usesLearnedInterval() ? hasExceededLongestGap(group) : mayBeOverdue(group.lastRunNanos(), policy);
     }
 
     boolean mayBeOverdue(long lastRunNanos, JobPolicy policy) {

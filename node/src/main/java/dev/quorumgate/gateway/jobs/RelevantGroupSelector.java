@@ -2,9 +2,7 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.TopK;
 import dev.quorumgate.common.tree.UniqueHashFinder;
-import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.view.Group;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,15 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class RelevantGroupSelector {
     static final int LATEST_MAX = 100;
-    private static final int OVERDUE_MAX = 1000;
+    static final int OVERDUE_MAX = 1000;
 
     /**
-     * The bucket count from which sampling gets stricter. With this many, most check keys or teams may have a single
+     * The bucket count from which sampling gets stricter. With this many, most check keys may have a single
      * group, so sampling each bucket would keep the whole job.
      */
     private static final int BUCKETS_MAX = 100;
-
-    private static final int LATEST_PER_SCOPE_MIN = 20;
 
     /**
      * The counts of a job's groups and checks after sampling.
@@ -56,15 +52,13 @@ final class RelevantGroupSelector {
 
     private @Nullable Bucket previousBucket;
     private int storedGroups;
-    private int scopeCount;
     private final UniqueHashFinder checkKeyHashes;
-    private final UniqueHashFinder scopeHashes;
 
     /**
-     * Identifies groups that are sampled together. One-offs get a bucket per team and environment, so that other groups
-     * cannot evict the latest one-offs.
+     * Identifies groups that are sampled together. Checks that ran once get their own bucket, so that old runs cannot
+     * evict a host that has stopped.
      */
-    private record BucketKey(GroupPolicy groupPolicy, List<Label> scope, boolean isOneOff) {}
+    private record BucketKey(GroupPolicy groupPolicy, boolean hasRunOnce) {}
 
     private final class Bucket {
         final BucketKey bucketKey;
@@ -82,16 +76,10 @@ final class RelevantGroupSelector {
 
         Bucket(BucketKey bucketKey) {
             this.bucketKey = bucketKey;
-            scopeCount += bucketKey.scope.isEmpty() ? 0 : 1;
         }
 
         int capacity() {
-            if (bucketKey.groupPolicy.checkKeyHash() != 0) {
-                return LATEST_MAX;
-            }
-            return !hasManyBuckets() || bucketKey.scope.isEmpty()
-                    ? checksMax
-                    : Math.max(LATEST_PER_SCOPE_MIN, checksMax / scopeCount);
+            return bucketKey.groupPolicy.checkKeyHash() == 0 ? checksMax : LATEST_MAX;
         }
 
         /**
@@ -131,8 +119,6 @@ final class RelevantGroupSelector {
             Consumer<BiConsumer<Group, GroupPolicy>> forEachGroup) {
         this.checkKeyHashes = new UniqueHashFinder(hashes -> forEachGroup.accept((group, groupPolicy) ->
                 hashes.accept(groupPolicy.checkKeyHash() == 0 ? group.key().hash64() : groupPolicy.checkKeyHash())));
-        this.scopeHashes = new UniqueHashFinder(hashes -> forEachGroup.accept((group, groupPolicy) ->
-                hashes.accept(KeyPatterns.teamAndEnvironmentLabels(group.key()).hashCode())));
         this.checksMax = checksMax;
         this.unsampled = unsampled;
         this.prefilter = prefilter;
@@ -154,9 +140,7 @@ final class RelevantGroupSelector {
         JobPolicy policy = groupPolicy.jobPolicy();
         Bucket bucket = findOrCreateBucket(group, groupPolicy);
         BucketKey bucketKey = bucket.bucketKey;
-        if (bucketKey.groupPolicy.checkKeyHash() == 0
-                && (!bucketKey.isOneOff || policy.usesLearnedInterval())
-                && prefilter.mayBeOverdue(group, policy)) {
+        if (bucketKey.groupPolicy.checkKeyHash() == 0 && prefilter.mayBeOverdue(group, policy)) {
             bucket.overdueCount++;
             bucket.overdue.offer(new GroupRuns(group, presence, groupPolicy));
         }
@@ -196,24 +180,15 @@ final class RelevantGroupSelector {
 
     /**
      * Returns the key of the bucket in which a group is sampled. Once there are many buckets, the only group of a check
-     * is treated as having no wildcard, and the only group of a team or environment as a recurring check.
+     * is treated as having no wildcard.
      */
     private BucketKey bucketKeyOf(Group group, GroupPolicy groupPolicy) {
         if (groupPolicy.checkKeyHash() != 0
                 && !(hasManyBuckets() && checkKeyHashes.isUnique(groupPolicy.checkKeyHash()))) {
-            return new BucketKey(groupPolicy, List.of(), /* isOneOff= */ false);
+            return new BucketKey(groupPolicy, /* hasRunOnce= */ false);
         }
-        JobPolicy policy = groupPolicy.jobPolicy();
-        long runWindowNanos = policy.usesLearnedInterval()
-                ? CheckRuns.DEFAULT_RUN_WINDOW.toNanos()
-                : policy.interval().toNanos() / 2;
-        if (policy.usesAutomaticGrouping() && !GroupRuns.mayHaveMultipleRuns(group, runWindowNanos)) {
-            List<Label> scope = KeyPatterns.teamAndEnvironmentLabels(group.key());
-            if (scope.isEmpty() || !(hasManyBuckets() && scopeHashes.isUnique(scope.hashCode()))) {
-                return new BucketKey(groupPolicy.withoutCheckKeyHash(), scope, /* isOneOff= */ true);
-            }
-        }
-        return new BucketKey(groupPolicy.withoutCheckKeyHash(), List.of(), /* isOneOff= */ false);
+        long runWindowNanos = groupPolicy.jobPolicy().interval().toNanos() / 2;
+        return new BucketKey(groupPolicy.withoutCheckKeyHash(), !GroupRuns.mayHaveMultipleRuns(group, runWindowNanos));
     }
 
     private boolean hasManyBuckets() {
@@ -242,7 +217,7 @@ final class RelevantGroupSelector {
             groups.addAll(selected.values());
             JobPolicy policy = bucket.bucketKey.groupPolicy.jobPolicy();
             omittedChecks += bucket.count - selected.size();
-            if (bucket.overdueCount > OVERDUE_MAX && !policy.usesLearnedInterval() && !policy.hasSharedSchedule()) {
+            if (bucket.overdueCount > OVERDUE_MAX && !policy.usesLearnedInterval()) {
                 omittedOverdue += bucket.overdueCount
                         - (int) selected.values().stream()
                                 .filter(each -> prefilter.mayBeOverdue(each.group(), policy))

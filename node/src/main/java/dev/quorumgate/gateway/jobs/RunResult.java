@@ -16,8 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeNanos when the run ended, or when it started if it never finished
  * @param host the host name sent by the client; may be empty
  * @param failure why the run failed, or null if it succeeded
- * @param affectsState false for a failure that was cleared by deleting its group or changing its rule, and appears only
- *     in the timeline
+ * @param affectsState false for a failure that appears only in the timeline, for example because its rule has changed
  */
 record RunResult(
         Source source,

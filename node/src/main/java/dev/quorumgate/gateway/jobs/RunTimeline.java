@@ -7,12 +7,15 @@ import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.gateway.schedule.LearnedSchedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.runs.PushHistory;
+import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Placeholders;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +27,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reconstructs the latest runs of a job or check for display. Pushes arrive in bursts, and each burst is one run across
@@ -47,6 +51,7 @@ final class RunTimeline {
     private final NavigableMap<Long, Burst> bursts = new TreeMap<>();
 
     private final Set<Long> resultTimes = new HashSet<>();
+    private final List<CheckRuns> checks;
 
     /**
      * The time before which the timeline is unreliable, because some group has evicted older failures from its history.
@@ -82,6 +87,7 @@ final class RunTimeline {
 
     RunTimeline(
             List<CheckRuns> checks, Optional<PushHistory> history, Optional<Job.Expectation> expectation, Instant now) {
+        this.checks = checks;
         this.history = history;
         this.expectation = expectation;
         this.now = now;
@@ -102,7 +108,7 @@ final class RunTimeline {
                 ? Placeholders.buildPushHistory(check.results().stream()
                         .map(result -> toSeconds(result.timeNanos()))
                         .toList())
-                : check.check().latestGroup().group().runs().pushTimes();
+                : Optional.empty();
     }
 
     /**
@@ -135,30 +141,30 @@ final class RunTimeline {
         long since = expectation.map(Job.Expectation::sinceSeconds).orElse(0L);
         // Rounded up, so that a run is missed as soon as it is overdue.
         long next = now.minusNanos(1).getEpochSecond() + 1;
+        boolean isLatest = true;
         for (Burst burst : bursts.descendingMap().values()) {
             if (runs.size() >= LENGTH || burst.lastPush < cutoffSeconds) {
                 break;
             }
             if (burst.bars.isEmpty()
-                    && (resultTimes.contains(burst.lastPush) || (burst.firstPush >= next && !runs.isEmpty()))) {
+                    && (resultTimes.contains(burst.lastPush) || (burst.firstPush >= next && !isLatest))) {
                 continue; // part of a run whose bar is in another burst
             }
             // Without a push history, unrecorded runs may have occurred between the known runs.
-            if (expectation.isPresent() && (runs.isEmpty() ? !isNextRunPending : history.isPresent())) {
+            if (expectation.isPresent() && (isLatest ? !isNextRunPending : history.isPresent())) {
                 runs.addAll(
                         0,
                         findMissedRuns(
-                                expectation.get(),
-                                runs.isEmpty() ? burst.lastPush : Math.max(burst.lastPush, since),
-                                next));
+                                expectation.get(), isLatest ? burst.lastPush : Math.max(burst.lastPush, since), next));
             }
             runs.addAll(0, toPastRuns(burst));
             next = burst.earliestStart();
+            isLatest = false;
         }
         if (runs.size() < LENGTH
                 && cutoffSeconds == 0
                 && since > 0
-                && (runs.isEmpty() ? !isNextRunPending : beginsWithSchedule)) {
+                && (isLatest ? !isNextRunPending : beginsWithSchedule)) {
             runs.addAll(0, findMissedRuns(expectation.orElseThrow(), since, next));
         }
         return List.copyOf(runs.subList(Math.max(0, runs.size() - LENGTH), runs.size()));
@@ -206,8 +212,12 @@ final class RunTimeline {
         check.check()
                 .groups()
                 .forEach(group -> cutoffSeconds = Math.max(cutoffSeconds, toSeconds(group.evictedBeforeNanos())));
+        Map<GroupingKey, GroupRuns> started = new HashMap<>();
+        check.check().groups().stream()
+                .filter(group -> !group.pings().openStarts().isEmpty())
+                .forEach(group -> started.put(group.key(), group));
         Map<RunResult.Source, List<RunResult>> bySource = check.results().stream()
-                .filter(result -> result.isFailure() || result.source().countsAsRun())
+                .filter(result -> result.isFailure() || isSuccessfulRun(result, started.get(result.key())))
                 .collect(Collectors.groupingBy(RunResult::source));
         NavigableMap<Long, List<RunResult>> pings = assignToBars(
                 check,
@@ -237,6 +247,13 @@ final class RunTimeline {
                                     stale.failure(),
                                     true)));
         }
+    }
+
+    /** Returns whether a success is a run. A push during a started run is not, because that run has no result yet. */
+    private static boolean isSuccessfulRun(RunResult success, @Nullable GroupRuns started) {
+        return success.source() == RunResult.Source.PING
+                || (success.source().countsAsRun()
+                        && (started == null || !started.isInUnfinishedRun(success.timeNanos())));
     }
 
     private boolean tryAttachToPing(RunResult result, NavigableMap<Long, List<RunResult>> pings) {
@@ -299,20 +316,45 @@ final class RunTimeline {
                 : bursts.computeIfAbsent(time, any -> new Burst(time, time));
     }
 
-    private static List<PastRun> toPastRuns(Burst burst) {
-        return burst.bars.isEmpty()
-                ? List.of(new PastRun(
-                        PastRun.Result.OK,
-                        Instant.ofEpochSecond(burst.lastPush),
-                        Optional.empty(),
-                        "",
-                        Optional.empty(),
-                        "",
-                        ""))
-                : burst.bars.stream()
-                        .map(RunTimeline::toPastRun)
-                        .sorted(Comparator.comparing(PastRun::time))
-                        .toList();
+    private List<PastRun> toPastRuns(Burst burst) {
+        if (burst.bars.isEmpty() && isUnrecordedSuccess(burst)) {
+            Instant time = Instant.ofEpochSecond(burst.lastPush);
+            return List.of(new PastRun(PastRun.Result.OK, time, Optional.empty(), "", Optional.empty(), "", ""));
+        }
+        return burst.bars.stream()
+                .map(RunTimeline::toPastRun)
+                .sorted(Comparator.comparing(PastRun::time))
+                .toList();
+    }
+
+    /**
+     * Returns whether a burst without results was a success. Successful pushes are not recorded, but the results of a
+     * retired or evicted group are missing too. So either the job has not failed since, or a group that records only its
+     * failures was pushing at that time.
+     */
+    private boolean isUnrecordedSuccess(Burst burst) {
+        boolean isKnown = !checks.isEmpty()
+                && burst.firstPush > toSeconds(checks.get(0).job().runCounters().failedAtNanos());
+        long endOfSecond = TimeUnit.SECONDS.toNanos(burst.firstPush + 1) - 1;
+        for (CheckRuns check : checks) {
+            for (GroupRuns runs : check.check().groups()) {
+                Group group = runs.group();
+                if (toSeconds(group.lastRunNanos()) < burst.firstPush
+                        || runs.presence() == GroupRuns.Presence.AWAITED) {
+                    continue;
+                }
+                if (runs.isInUnfinishedRun(endOfSecond)) {
+                    return false;
+                }
+                long pushesSince = runs.pings()
+                        .lastFinishedRun()
+                        .map(Run::timeNanos)
+                        .orElseGet(() -> GroupRuns.firstRunNanos(group));
+                isKnown |= toSeconds(pushesSince) <= burst.lastPush
+                        && group.runs().processes().runs().isEmpty();
+            }
+        }
+        return isKnown;
     }
 
     /**

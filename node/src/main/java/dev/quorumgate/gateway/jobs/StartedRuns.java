@@ -1,7 +1,10 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
+import dev.quorumgate.gateway.schedule.CronSchedule;
 import dev.quorumgate.gateway.schedule.Deadline;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.Run;
@@ -12,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,9 +49,9 @@ final class StartedRuns {
             firstStart = earlier(firstStart, time);
             Duration limit = limitOf(group);
             if (nowNanos > start.timeNanos() + limit.toNanos()) {
-                FailureCause cause = FailureCause.forUnfinishedRun(group.key(), start, limit, pings.log());
+                FailureCause cause = FailureCause.forUnfinishedRun(group.key(), start, limit, pings.logOf(start));
                 failures.add(group.createResult(RunResult.Source.PING, 0, start.timeNanos(), start.host(), cause));
-            } else if (group.presence() != GroupRuns.Presence.DELETED && pings.isInProgress(start)) {
+            } else if (group.retainsFailures() && pings.isInProgress(start)) {
                 runningSince = earlier(runningSince, time);
                 activeRuns.add(new Deadline.ActiveRun(time.getEpochSecond(), limit));
             }
@@ -62,6 +66,50 @@ final class StartedRuns {
                 activeRuns.add(Deadline.ActiveRun.ofProcess(run));
             }
         }
+    }
+
+    /** Returns a failure for each of a group's OTLP processes that hangs. In a job that sends pings, only they are runs. */
+    List<RunResult> findHungProcesses(GroupRuns group) {
+        List<RunResult> failures = new ArrayList<>();
+        for (Run run : job.runCounters().hasPinged()
+                ? List.<Run>of()
+                : group.group().runs().processes().runs()) {
+            findHang(group.key(), run, check.policy())
+                    .ifPresent(cause -> failures.add(group.createResult(
+                            RunResult.Source.PROCESS, run.startNanos(), run.timeNanos(), run.host(), cause)));
+        }
+        return failures;
+    }
+
+    /**
+     * Returns why an OTLP process counts as hung, if it does. Without {@code max_duration}, the process may be a
+     * service, which hangs only if none of its values changes when a cron schedule expects work.
+     */
+    static Optional<FailureCause> findHang(GroupingKey key, Run process, JobPolicy policy) {
+        if (process.kind() == Run.Kind.EXPORTED_FAILURE) {
+            return Optional.empty();
+        }
+        Optional<Duration> limit = policy.ruleSettings().maxDuration();
+        if (limit.isPresent()) {
+            return limit.filter(max -> process.duration().orElse(Duration.ZERO).compareTo(max) > 0)
+                    .map(max -> FailureCause.forHungProcess(
+                            key, process, "did not finish within " + Quantities.formatShortDuration(max)));
+        }
+        long exported = TimeUnit.NANOSECONDS.toSeconds(process.timeNanos());
+        long progress = process.isFailure()
+                ? TimeUnit.NANOSECONDS.toSeconds(process.startOrEndNanos())
+                : process.progressSeconds();
+        return policy.schedule()
+                .filter(schedule -> schedule instanceof CronSchedule
+                        && progress != 0
+                        && exported - progress > JobRunCounters.FIRST_RUN_LIMIT.toSeconds()
+                        && Deadline.of(schedule.nextDueTime(progress), policy.grace(), List.of())
+                                        .overdue()
+                                < exported)
+                .map(any -> FailureCause.forHungProcess(
+                        key,
+                        process,
+                        "keeps exporting, but has made no progress since " + Instant.ofEpochSecond(progress)));
     }
 
     private Duration limitOf(GroupRuns group) {
@@ -83,10 +131,8 @@ final class StartedRuns {
                 && pings.stream().anyMatch(history -> !history.finishedRuns().isEmpty())) {
             return JobRunCounters.FIRST_RUN_LIMIT;
         }
-        // The job's other checks may be much shorter tasks. Only a one-off is assumed to be another run of the same.
-        boolean isOneOff = check.policy().usesAutomaticGrouping()
-                && check.latestGroup().group().runIntervals().isEmpty();
-        return longest.isPresent() || job.checks().size() == 1 || isOneOff
+        // The job's other checks may be much shorter tasks.
+        return longest.isPresent() || job.checks().size() == 1
                 ? limit
                 : Collections.max(List.of(limit, JobRunCounters.FIRST_RUN_LIMIT));
     }
@@ -100,12 +146,8 @@ final class StartedRuns {
         return Optional.ofNullable(runningSince);
     }
 
-    /** Returns the oldest start ping, or the epoch if the job has had nothing but unfinished runs. */
     Optional<Instant> firstStart() {
-        // A job that deletes its group before each run keeps only the latest start, but its run counter remains.
-        boolean neverFinishes =
-                job.history().isEmpty() && job.runCounters().count(JobRunCounters.Result.UNFINISHED, nowNanos) > 0;
-        return Optional.ofNullable(firstStart).map(start -> neverFinishes ? Instant.EPOCH : start);
+        return Optional.ofNullable(firstStart);
     }
 
     private static Instant earlier(@Nullable Instant known, Instant time) {

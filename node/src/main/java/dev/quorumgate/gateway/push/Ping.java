@@ -53,6 +53,8 @@ public record Ping(
                 host,
                 settings,
                 settingsError,
+                "",
+                "",
                 rules.checked(),
                 rules.storeLimits(),
                 client.remoteAddress());

@@ -11,7 +11,6 @@ import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.rules.ScheduleSpec;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.view.FamilyIndexEntry;
 import dev.quorumgate.state.view.StateView;
@@ -57,10 +56,6 @@ public final class IneffectiveSettings {
                         expiry.ttl().isZero() && !expiry.keepPushTime().equals(RulesParser.KEEP_PUSH_TIME_DEFAULT_MIN))
                 .ifPresent(any ->
                         warnings.add("keep_push_time" + ruleSuffix + "has no effect, because its groups never expire"));
-        if (rule.eachGroup().orElse(false)
-                && rule.schedule().filter(ScheduleSpec::isNever).isPresent()) {
-            warnings.add("each_group" + ruleSuffix + "has no effect, because no runs are expected for its groups");
-        }
         rule.runLabels()
                 .ifPresent(names -> UnknownLabels.findInGroups(names, rule.selector(), view)
                         .forEach(finding -> warnings.add("run_labels" + ruleSuffix + finding)));

@@ -157,7 +157,7 @@ public final class RulesParser {
                 entry.readScalar(EXPIRE_SERIES_AFTER).flatMap(RuleValueParser::parseDurationOrNever),
                 parseSchedule(entry),
                 entry.readScalar(GRACE).flatMap(RuleValueParser::parsePositiveDuration),
-                entry.hasKey(EACH_GROUP) ? Optional.of(entry.readBoolean(EACH_GROUP, false)) : Optional.empty(),
+                parseEachGroup(entry),
                 parseList(entry, FAILED_WHEN, "comparisons", RuleValueParser::parseCondition),
                 new StoreLimits(parseLimit(entry, MAX_GROUPS), parseLimit(entry, MAX_SERIES)),
                 parseAggregation(entry),
@@ -195,6 +195,15 @@ public final class RulesParser {
                 .flatMap(RuleValueParser::parseDurationOrNever)
                 .map(ttl -> new Rule.Expiry(
                         ttl, keepPushTime.orElse(Collections.max(List.of(ttl, KEEP_PUSH_TIME_DEFAULT_MIN)))));
+    }
+
+    private static Optional<Boolean> parseEachGroup(YamlMapping entry) {
+        if (!entry.readBoolean(EACH_GROUP, true)) {
+            entry.reject(
+                    EACH_GROUP,
+                    "false is not supported, because each check must meet its schedule; remove the key, or merge groups that do the same work, as with run_labels: [instance]");
+        }
+        return entry.hasKey(EACH_GROUP) ? Optional.of(true) : Optional.empty();
     }
 
     private static Optional<ScheduleSpec> parseSchedule(YamlMapping entry) {

@@ -42,17 +42,17 @@ public final class Deadline {
     }
 
     /** Returns the earliest deadline of a check without a schedule, or empty if it has too few runs to have its own. */
-    public static OptionalLong afterLongestGap(long firstNanos, long lastNanos, long longestGap, boolean eachGroup) {
+    public static OptionalLong afterLongestGap(long firstNanos, long lastNanos, long longestGap) {
         // Allow half a gap less, because the longest gap exceeds the typical gap.
         boolean isRegular = longestGap > 0
                 && 2 * TimeUnit.NANOSECONDS.toSeconds(lastNanos - firstNanos) >= (2 * GAPS_MIN - 1) * longestGap;
-        return lastNanos != 0 && (isRegular || eachGroup)
+        return lastNanos != 0 && isRegular
                 ? OptionalLong.of(
                         TimeUnit.NANOSECONDS.toSeconds(lastNanos) + longestGap + DueTime.toleranceFor(longestGap))
                 : OptionalLong.empty();
     }
 
     public static OptionalLong afterLongestGap(RunIntervals runs) {
-        return afterLongestGap(runs.firstNanos(), runs.lastNanos(), runs.longestGapSeconds(), /* eachGroup= */ false);
+        return afterLongestGap(runs.firstNanos(), runs.lastNanos(), runs.longestGapSeconds());
     }
 }

@@ -40,7 +40,7 @@ final class JobMetrics implements MultiCollector {
         GaugeSnapshot.Builder failing = GaugeSnapshot.builder()
                 .name("quorumgate_job_failing")
                 .help(
-                        "1 for a failing job, with the latest cause: refused, condition, exit_code or unfinished. Limited to the "
+                        "1 for a failing job, with the latest cause: refused, condition, exit_code, unfinished or schedule. Limited to the "
                                 + JobProblems.JOBS_MAX + " jobs that failed most recently.");
         current.failing()
                 .forEach(failure -> failing.dataPoint(buildDataPoint(

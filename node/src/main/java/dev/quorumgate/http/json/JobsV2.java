@@ -164,7 +164,7 @@ public final class JobsV2 {
         check.failure().ifPresentOrElse(failure -> writeFailure(json, failure, timestamps), json::writeNull);
         json.writeStringProperty(
                 "flaky", check.flapping().map(Job.FlappingCheck::reason).orElse(null));
-        json.writeBooleanProperty("silent", check.hasMissedSharedSchedule());
+        json.writeBooleanProperty("silent", check.state() == Job.State.OVERDUE);
         json.writeStringProperty(
                 "running_since", check.runningSince().map(timestamps::format).orElse(null));
         json.writeName("runs").writeStartArray();

@@ -52,7 +52,8 @@ public record Warning(Kind kind, String subject) {
         UNKNOWN_RUN(
                 "this process has no unique id, so last_run treats 2.5 minutes without an export as the end of a run; give each process its own service.instance.id, such as a UUID"),
         INCOMPLETE_SUM(
-                "the cluster had no room to remember the values of other processes, so this gauge's sums are too low; raise --otlp.sender-memory, or sum fewer series");
+                "the cluster had no room to remember the values of other processes, so this gauge's sums are too low; raise --otlp.sender-memory, or sum fewer series"),
+        SCHEDULE("unless the check has another schedule, it is failing");
 
         private final String message;
 
@@ -80,6 +81,8 @@ public record Warning(Kind kind, String subject) {
     public String formatMessage() {
         return subject.isEmpty()
                 ? kind.message
-                : subject + (kind == Kind.INVALID || kind == Kind.SETTINGS ? "; " : ": ") + kind.message;
+                : subject
+                        + (kind == Kind.INVALID || kind == Kind.SETTINGS || kind == Kind.SCHEDULE ? "; " : ": ")
+                        + kind.message;
     }
 }

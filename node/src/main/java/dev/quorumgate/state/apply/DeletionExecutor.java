@@ -19,7 +19,6 @@ import dev.quorumgate.state.view.Backlog;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.LastSuccess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -208,10 +207,7 @@ final class DeletionExecutor {
                             if (permissions.isAllowed(Permission.DELETE, group.key())) {
                                 trashAndRemove(group);
                                 runRetention.onBulkDeleted(
-                                        group.key(),
-                                        key -> delta.matcher().matches(deletion.selector(), key),
-                                        permissions,
-                                        result.id());
+                                        group, Optional.of(deletion.selector()), permissions, result.id());
                             }
                         });
         enforceTrashLimit(deletion.partialResult().deletedGroups());
@@ -242,11 +238,7 @@ final class DeletionExecutor {
             // If a key occurs twice, its first expiry has restarted its TTL.
             if (group != null && delta.rules().isExpiryDue(group, delta.matcher())) {
                 alreadyExpired += group.isExpired() ? 1 : 0;
-                expireGroup(delta.rules()
-                        .document()
-                        .findSetting(key, Rule::lastSuccess, delta.matcher())
-                        .map(gauge -> LastSuccess.saveInRunHistory(group, gauge))
-                        .orElseGet(() -> runRetention.withLastPushRecorded(group)));
+                expireGroup(runRetention.withLatestResults(group));
             }
         }
         enforceTrashLimit(0);
@@ -273,7 +265,7 @@ final class DeletionExecutor {
         Group group = delta.group(key);
         if (group != null && group.pushSequence() <= result.id()) {
             trashAndRemove(group);
-            runRetention.onBulkDeleted(key, any -> true, caller.permissions(), result.id());
+            runRetention.onBulkDeleted(group, Optional.empty(), caller.permissions(), result.id());
         }
     }
 

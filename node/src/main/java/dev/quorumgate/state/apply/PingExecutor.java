@@ -61,8 +61,10 @@ final class PingExecutor {
         PingHistory pings = previous.runs().pings();
         String host = entry.format().supportsRunHosts() ? ping.host() : "";
         PingHistory.Start start = new PingHistory.Start(entry.timeNanos(), ping.runId(), host);
+        String reason = entry.format().recordsPingMistakes() ? ping.failureReason() : "";
+        long logRunId = entry.format().separatesOutputByRun() && Run.isClientRunId(ping.runId()) ? ping.runId() : 0;
         Run end = ping.signal() == Command.Signal.FAIL
-                ? new Run(Run.Kind.FAILED, entry.timeNanos(), 0, ping.runId(), 1, "", ping.source())
+                ? new Run(Run.Kind.FAILED, entry.timeNanos(), 0, ping.runId(), 1, reason, ping.source())
                 : new Run(Run.Kind.EXITED, entry.timeNanos(), 0, ping.runId(), ping.exitCode(), "", ping.source());
         boolean isRetry = ping.signal().isRunEnd()
                 ? pings.isDuplicate(end)
@@ -76,10 +78,13 @@ final class PingExecutor {
             case START -> {
                 gaugeValues.put(PingGauges.START, PushTimeGauges.toSeconds(entry.timeNanos()));
                 yield previous.runs()
-                        .with(pings.releaseRunId(start.id()).withStart(start).appendLog(ping.output()));
+                        .with(pings.releaseRunId(start.id()).withStart(start).appendLog(ping.output(), logRunId));
             }
-            case LOG -> previous.runs().with(pings.appendLog(ping.output()));
-            case EXIT, FAIL -> recordRunEnd(previous.runs(), end.withHost(host));
+            case LOG -> previous.runs().with(pings.appendLog(ping.output(), logRunId));
+            case EXIT, FAIL ->
+                recordRunEnd(
+                        previous.runs(),
+                        pings.appendLog(ping.output(), logRunId).withEnd(end.withHost(host)));
         };
         Refusal refusal = new PushCheck(delta, ping.checked(), ping.limits())
                 .applyOrRollBack(key, () -> writeRunGauges(previous, runs));
@@ -125,12 +130,25 @@ final class PingExecutor {
                 .toList();
         // The run counts even if its gauges are rejected.
         entry.runRecorder().runCounter().recordPing(key, updated, ping);
-        delta.setRuns(stored, updated.withWarnings(warnings, entry.timeNanos()));
+        delta.setRuns(stored, recordScheduleError(updated).withWarnings(warnings, entry.timeNanos()));
         entry.history().recordPing(key, ping.signal().isRunEnd());
         return refusal != null
                 ? refusal.toOutcome(0)
                 : new Outcome.Accepted(
                         0, warnings.stream().findFirst().map(warning -> new Hint.MetricNotice(formatNotice(warning))));
+    }
+
+    private RunHistory recordScheduleError(RunHistory runs) {
+        if (!entry.format().recordsPingMistakes()) {
+            return runs;
+        }
+        if (!ping.scheduleError().isEmpty()) {
+            return runs.withWarnings(
+                    List.of(new Warning(Warning.Kind.SCHEDULE, ping.scheduleError())), entry.timeNanos());
+        }
+        return ping.settings().schedule().isPresent() || ping.settings().clearsEarlier()
+                ? runs.without(Warning.Kind.SCHEDULE)
+                : runs;
     }
 
     /** Outcomes are stored for retries, so older entries keep their text. */
@@ -153,10 +171,9 @@ final class PingExecutor {
                                         && delta.matcher().matches(grant, ping.key()));
     }
 
-    private RunHistory recordRunEnd(RunHistory runs, Run end) {
-        PingHistory pings = runs.pings().withEnd(end, ping.output());
-        pings.lastFinishedRun()
-                .flatMap(Run::duration)
+    private RunHistory recordRunEnd(RunHistory runs, PingHistory pings) {
+        Run end = pings.lastFinishedRun().orElseThrow();
+        end.duration()
                 .ifPresent(
                         duration -> gaugeValues.put(PingGauges.DURATION, PushTimeGauges.toSeconds(duration.toNanos())));
         gaugeValues.put(PingGauges.END, PushTimeGauges.toSeconds(entry.timeNanos()));

@@ -1,23 +1,27 @@
 package dev.quorumgate.state.apply;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.DeletionKind;
 import dev.quorumgate.state.delta.HistoryDelta;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.RunHistory;
+import dev.quorumgate.state.runs.RunIntervals;
+import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.DeletedGroup.RunLocation;
 import dev.quorumgate.state.view.DeletedGroup.UndoState;
 import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.LastSuccess;
 import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,10 +35,57 @@ record RunRetention(EntryContext entry) {
     record RetiredGroup(Group group, UndoState undoState) {}
 
     /**
-     * Updates the run history for a deletion by URL path, which is how jobs delete their own groups. The deletion
-     * clears a failure, but the next run is still expected.
+     * Updates the run history for a deletion by URL path, which is how jobs delete their own groups. The runs still
+     * count, and the next run is still expected.
      */
     void onDeletedByPath(GroupingKey key, @Nullable Group stored, Permissions permissions) {
+        HistoryDelta history = entry.history();
+        if (!entry.format().keepsRunsOfDeletedGroups()) {
+            onDeletedByPathBeforeFormat13(key, stored, permissions);
+            return;
+        }
+        Group tombstone = history.findTombstone(key);
+        if (stored != null) {
+            keepRuns(withLatestResults(stored), DeletionKind.BY_PATH);
+        } else if (tombstone != null && tombstone.isExpired()) {
+            keepRuns(tombstone, DeletionKind.BY_PATH);
+        }
+        if (!sendsPings(key.job(), tombstone)) {
+            history.clearRefusal(key);
+        }
+    }
+
+    /**
+     * Keeps a deleted group's runs in a tombstone. Pushgateway users delete a group to clear its rejected push, so that
+     * failure remains only in a job that sends pings.
+     */
+    private void keepRuns(Group group, DeletionKind kind) {
+        HistoryDelta history = entry.history();
+        RunHistory runs = history.runsOf(group);
+        RefusedGroups.Entry refused = history.refusals().byKey().get(group.key());
+        if (!sendsPings(group.key().job(), group)) {
+            runs = runs.withoutLatestRefusals();
+        } else if (refused != null
+                && refused.refusal().kind() == Run.Kind.REFUSED
+                && !refused.isExpired(entry.timeNanos())) {
+            runs = runs.with(refused.refusal());
+            history.clearRefusal(group.key());
+        }
+        RunIntervals intervals = group.lastRunNanos() == 0 ? history.runIntervalsOf(group) : group.runIntervals();
+        history.removeTombstone(group.key());
+        history.addTombstone(group.toBuilder()
+                .recordPush(group.pushSequence(), group.pushTimeNanos())
+                .runs(runs.with(kind))
+                .runIntervals(intervals)
+                .build());
+    }
+
+    private boolean sendsPings(String job, @Nullable Group group) {
+        return entry.history().runCounters().forJob(job).hasPinged()
+                || (group != null && !group.runs().pings().finishedRuns().isEmpty());
+    }
+
+    private void onDeletedByPathBeforeFormat13(GroupingKey key, @Nullable Group stored, Permissions permissions) {
         HistoryDelta history = entry.history();
         history.clearRefusal(key);
         if (!entry.format().keepsAllGroupTombstones()) {
@@ -68,23 +119,48 @@ record RunRetention(EntryContext entry) {
     }
 
     /**
-     * Updates the run history for a deletion by selector or key list. If the job has no stored groups left, the
-     * deletion also removes the job's group tombstones that it selects.
+     * Updates the run history for a deletion by selector or key list, after which the group is no longer expected to
+     * run. If the job has no stored groups left, the same applies to the job's group tombstones that the deletion
+     * selects. Only a job that may be failing keeps its runs.
      *
+     * @param selector the selector of a wipe or of an old log entry, or empty for a key list
      * @param deletionId the deletion ID under which the tombstones are moved to the trash
      */
-    void onBulkDeleted(GroupingKey key, Predicate<GroupingKey> isSelected, Permissions permissions, long deletionId) {
+    void onBulkDeleted(Group group, Optional<GroupSelector> selector, Permissions permissions, long deletionId) {
         HistoryDelta history = entry.history();
-        history.removeTombstone(key);
-        if (!StateView.hasJob(entry.groups().byKey(), key.job())) {
-            for (Group tombstone : history.findDeletableTombstones(key.job(), permissions)) {
-                if (!entry.format().keepsAllGroupTombstones() || isSelected.test(tombstone.key())) {
-                    moveTombstoneToTrash(tombstone, deletionId);
+        String job = group.key().job();
+        JobRunCounters counters = history.runCounters().forJob(job);
+        boolean keepsRuns = entry.format().keepsRunsOfDeletedGroups()
+                && selector.isEmpty()
+                && (counters.failedAtNanos() != 0
+                        || !counters.pendingRuns().isEmpty()
+                        || group.runs().isFailedOrUnfinished());
+        if (keepsRuns) {
+            keepRuns(withLatestResults(group), DeletionKind.BY_SELECTOR);
+        } else {
+            history.removeTombstone(group.key());
+        }
+        if (!StateView.hasJob(entry.groups().byKey(), job)) {
+            for (Group tombstone : history.findDeletableTombstones(job, permissions)) {
+                if (tombstone.isDeletedBySelector() || !isSelected(tombstone, selector)) {
+                    continue;
+                }
+                moveTombstoneToTrash(tombstone, deletionId);
+                if (keepsRuns
+                        && (tombstone.retainsFailures() || !tombstone.runs().isFailedOrUnfinished())) {
+                    keepRuns(tombstone, DeletionKind.BY_SELECTOR);
+                } else {
                     history.removeTombstone(tombstone.key());
                 }
             }
         }
-        clearSettingsIfJobEmpty(key.job());
+        clearSettingsIfJobEmpty(job);
+    }
+
+    private boolean isSelected(Group tombstone, Optional<GroupSelector> selector) {
+        return !entry.format().keepsAllGroupTombstones()
+                || selector.isEmpty()
+                || entry.groups().matcher().matches(selector.get(), tombstone.key());
     }
 
     /**
@@ -115,7 +191,7 @@ record RunRetention(EntryContext entry) {
     }
 
     private void moveTombstoneToTrash(Group tombstone, long deletionId) {
-        if (entry.format().mergesOnUndo() && tombstone.isStillExpected()) {
+        if (entry.format().mergesOnUndo() && (tombstone.isStillExpected() || tombstone.retainsFailures())) {
             moveToTrash(tombstone.key(), deletionId);
         }
     }
@@ -159,11 +235,21 @@ record RunRetention(EntryContext entry) {
         }
     }
 
+    /** Returns the group with the results that only its metrics show recorded in its run history. */
+    Group withLatestResults(Group group) {
+        return entry.groups()
+                .rules()
+                .document()
+                .findSetting(group.key(), Rule::lastSuccess, entry.groups().matcher())
+                .map(gauge -> LastSuccess.saveInRunHistory(group, gauge))
+                .orElseGet(() -> withLastPushRecorded(group));
+    }
+
     /**
      * Returns the group with its last push recorded in its run history, before the group loses its metrics. Pings also
      * update the push time, so afterwards only the run history can show that metrics were pushed.
      */
-    Group withLastPushRecorded(Group group) {
+    private Group withLastPushRecorded(Group group) {
         RunHistory runs = group.runs();
         long pushNanos = entry.format().keepsAllGroupTombstones()
                         && !runs.pings().finishedRuns().isEmpty()

@@ -246,6 +246,8 @@ public sealed interface Command {
      * @param runId the hash of the run ID, or else of the final ping's idempotency key; 0 if there is neither
      * @param output the tail of the log output sent with the ping
      * @param host the host name to display, which may be empty
+     * @param scheduleError why the ping's attempt to state a schedule failed, or empty
+     * @param failureReason why the ping counts as a failure if its result could not be read, or else empty
      */
     record Ping(
             GroupingKey key,
@@ -256,6 +258,8 @@ public sealed interface Command {
             String host,
             JobSettings settings,
             String error,
+            String scheduleError,
+            String failureReason,
             boolean checked,
             StoreLimits limits,
             String source)

@@ -33,6 +33,7 @@ public record GroupBackupState(
         boolean hasExports,
         boolean isRenamed,
         boolean isTombstone,
+        DeletionKind deletion,
         Optional<SavedSettings> pingSettings,
         Optional<SavedSettings> jobSettings,
         Optional<SavedRunIntervals> runIntervals) {

@@ -374,6 +374,34 @@ public final class EntryFormat {
         return number >= LogFormat.CORRECTED_COUNTS;
     }
 
+    /**
+     * Returns whether a deleted group keeps its runs and failures. In older entries, a deletion clears the failures, and
+     * a recreated group starts without runs.
+     */
+    public boolean keepsRunsOfDeletedGroups() {
+        return number >= LogFormat.LASTING_RUNS;
+    }
+
+    /** Returns whether a ping's unreadable result and invalid schedule are stored. Older entries ignore both. */
+    public boolean recordsPingMistakes() {
+        return number >= LogFormat.LASTING_RUNS;
+    }
+
+    /** Returns whether logged output belongs to one run ID. Older entries join the output of overlapping runs. */
+    public boolean separatesOutputByRun() {
+        return number >= LogFormat.LASTING_RUNS;
+    }
+
+    /** Returns whether an OTLP process's run records when its values last changed. */
+    public boolean recordsProcessProgress() {
+        return number >= LogFormat.LASTING_RUNS;
+    }
+
+    /** Returns whether {@code each_group} makes a group record its push times. */
+    public boolean recordsGroupPushTimes() {
+        return number < LogFormat.LASTING_RUNS;
+    }
+
     /** Returns the value of {@link StateView#storedFormat} after the entry is applied. */
     public int storedFormat() {
         return number >= LogFormat.FITTING_KEYS ? number : 0;

@@ -2,6 +2,7 @@ package dev.quorumgate.state.delta;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.DeletionKind;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.Permission;
@@ -230,17 +231,18 @@ public final class HistoryDelta {
     }
 
     /**
-     * Returns a group's run history, falling back to its tombstone if the group had expired. Ping settings also survive
-     * a deletion.
+     * Returns a group's run history, falling back to its tombstone. Of a deletion that cleared the failures, only the
+     * ping settings survive, and of a deletion by selector, only the runs.
      */
     public RunHistory runsOf(Group group) {
         Group tombstone = findTombstone(group.key());
         if (tombstone == null || group.runs().pingSettings().isPresent()) {
             return group.runs();
         }
-        return tombstone.isExpired() && group.runs().isEmpty()
-                ? tombstone.runs()
-                : group.runs().with(tombstone.runs().pingSettings());
+        RunHistory runs = tombstone.retainsFailures() && group.runs().isEmpty()
+                ? tombstone.runs().with(DeletionKind.NONE)
+                : group.runs();
+        return runs.with(tombstone.runs().pingSettings().filter(any -> !tombstone.isDeletedBySelector()));
     }
 
     /** Returns a group's run intervals, falling back to its tombstone. */
@@ -262,9 +264,17 @@ public final class HistoryDelta {
     }
 
     private void onTombstoneRemoved(Group tombstone) {
-        if (tombstone.runs().pingSettings().isPresent()) {
+        if (tombstone.runs().pingSettings().isPresent() || keepsJobHistory(tombstone)) {
             onGroupRemoved(tombstone.key());
         }
+    }
+
+    /** Returns whether a group tombstone expects another run, or has a failure that only its job's next run clears. */
+    private boolean keepsJobHistory(Group tombstone) {
+        return (tombstone.runs().settings().expectsRuns() && !tombstone.isDeletedBySelector())
+                || (format.keepsRunsOfDeletedGroups()
+                        && tombstone.retainsFailures()
+                        && tombstone.runs().isFailedOrUnfinished());
     }
 
     /** Returns the job's group tombstones that the client has permission to delete. */
@@ -370,8 +380,7 @@ public final class HistoryDelta {
                     && !history.runCounters().forJob(job).settings().expectsRuns()
                     && !StateView.hasJob(groups.byKey(), job)
                     && !StateView.hasJob(history.trash().byKey(), job)
-                    && history.tombstones().tombstonesForJob(job).stream()
-                            .noneMatch(tombstone -> tombstone.runs().settings().expectsRuns())) {
+                    && history.tombstones().tombstonesForJob(job).stream().noneMatch(this::keepsJobHistory)) {
                 history = history.withoutJob(job).with(history.runCounters().with(job, JobRunCounters.EMPTY));
             }
         }

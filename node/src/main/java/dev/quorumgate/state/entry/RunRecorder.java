@@ -72,11 +72,17 @@ public final class RunRecorder {
      *
      * @param startsRun true if this is the run's first export
      * @param isLatest true if the export is newer than all other exports of its run
+     * @param hasProgressed true if the export has changed a value that shows the process's work
      * @param pushStatus {@code REFUSED} if the export was partly rejected, {@code RECOVERED} if it can clear an earlier
      *     rejection, or empty if neither
      */
     public void recordExport(
-            GroupingKey key, Run run, boolean startsRun, boolean isLatest, Optional<Run.Kind> pushStatus) {
+            GroupingKey key,
+            Run run,
+            boolean startsRun,
+            boolean isLatest,
+            boolean hasProgressed,
+            Optional<Run.Kind> pushStatus) {
         history.clearRefusal(key);
         Group group = Objects.requireNonNull(delta.group(key));
         RunHistory runs = history.runsOf(group);
@@ -87,18 +93,24 @@ public final class RunRecorder {
                 || (isLatest
                         && runs.processes()
                                 .find(run.id())
-                                .filter(recorded -> timeNanos > ProcessHistory.inactiveAtNanos(recorded))
+                                .filter(old -> timeNanos > ProcessHistory.inactiveAtNanos(old))
                                 .isPresent())) {
             history.recordRun(key);
             runs = updateRunTimes(key, runs);
         }
+        Optional<Run> recorded = runs.processes().find(run.id());
+        boolean recordsProgress = delta.format().recordsProcessProgress() && run.kind() == Run.Kind.EXPORTED;
         // A delayed export from an old run must not determine the group's state.
         if (isLatest
-                || runs.processes()
-                        .find(run.id())
-                        .filter(recorded -> recorded.kind() != run.kind())
+                || recorded.filter(old -> old.kind() != run.kind() || (recordsProgress && hasProgressed))
                         .isPresent()) {
-            runs = runs.with(runs.processes().with(run, delta.format().supportsRunHosts()));
+            long progressSeconds = recorded.map(Run::progressSeconds)
+                    .filter(seconds -> seconds != 0 && !hasProgressed)
+                    .orElse(TimeUnit.NANOSECONDS.toSeconds(timeNanos));
+            runs = runs.with(runs.processes()
+                    .with(
+                            recordsProgress ? run.withProgressAt(progressSeconds) : run,
+                            delta.format().supportsRunHosts()));
         }
         if (pushStatus.isPresent()
                 && (pushStatus.get() == Run.Kind.REFUSED
@@ -125,7 +137,8 @@ public final class RunRecorder {
      * otherwise.
      */
     public RunHistory updateRunTimes(GroupingKey key, RunHistory runs) {
-        return delta.rules().document().isEvaluatedPerGroup(key, delta.matcher())
+        return delta.format().recordsGroupPushTimes()
+                        && delta.rules().document().isEvaluatedPerGroup(key, delta.matcher())
                 ? runs.withPushTime(TimeUnit.NANOSECONDS.toSeconds(timeNanos))
                 : runs.withoutPushTimes();
     }

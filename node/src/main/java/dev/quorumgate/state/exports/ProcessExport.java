@@ -116,6 +116,7 @@ final class ProcessExport implements ExportAggregator {
         runValues.add(sent, temporality);
         MetricFamily deltas =
                 temporality == Temporality.DELTA ? ProcessPoints.fillMissingSums(family) : points.toDeltas(sent);
+        points.progress().observeDeltas(deltas);
         return totals.addWithTypeConversion(stored, deltas, GaugeMode.SUM, Increment.Origin.EXPORT);
     }
 
@@ -160,6 +161,7 @@ final class ProcessExport implements ExportAggregator {
                         run,
                         match.startsRun(),
                         match.isLatestExport(),
+                        points.progress().hasProgressed(),
                         isRefused
                                 ? Optional.of(Run.Kind.REFUSED)
                                 : export.isContinuation() ? Optional.empty() : Optional.of(Run.Kind.RECOVERED));

@@ -41,6 +41,7 @@ final class ProcessPoints {
     private final EntryFormat format;
     private final long nowNanos;
     private final Consumer<Warning> warnings;
+    private final ProcessProgress progress = new ProcessProgress();
 
     /**
      * The new stream with the latest start time. It represents all of the export's streams in the check for a shifting
@@ -63,6 +64,10 @@ final class ProcessPoints {
         this.process = match.process();
         this.nowNanos = entry.timeNanos();
         this.warnings = warnings;
+    }
+
+    ProcessProgress progress() {
+        return progress;
     }
 
     /** Returns the family with a sum of zero in each histogram or summary that has no sum. */
@@ -232,6 +237,7 @@ final class ProcessPoints {
 
     /** Converts deltas to last values, by accumulating everything that the run has sent for each series. */
     KeyedPoints accumulateDeltas(KeyedPoints deltas, LongConsumer work) throws NotAddableException {
+        progress.observeDeltas(deltas.family());
         ProcessTables.Table<DataPointKey, Metric> sums = tables.openAccumulatedDeltas(process);
         MetricFamily.Builder lastValues = new MetricFamily.Builder();
         MetricCursor point = deltas.family().cursor();
@@ -271,6 +277,9 @@ final class ProcessPoints {
                         new Warning(Warning.Kind.AMBIGUOUS, points.family().name()));
             }
             if (!isLate && (keepsDuplicates || match.startsRun() || !previous.equals(Optional.of(next)))) {
+                if (previous.filter(old -> old.valueHash() == next.valueHash()).isEmpty()) {
+                    progress.observeChange(points.family());
+                }
                 lastValues.put(pointKey, next);
                 latest.add(point);
                 pointKeys.add(pointKey);

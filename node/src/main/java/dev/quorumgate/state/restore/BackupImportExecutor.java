@@ -4,6 +4,7 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.DeletionKind;
 import dev.quorumgate.state.command.GroupBackupState;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Hint.BackupEffect;
@@ -159,6 +160,7 @@ public final class BackupImportExecutor {
                         savedRuns.stream().filter(Run::isPing).toList(),
                         List.of(),
                         "",
+                        0,
                         Utf16.lastChars(saved.output(), PingHistory.OUTPUT_LENGTH_MAX)),
                 savedRuns.stream()
                         .filter(run -> !run.isPing() && !run.isExport())
@@ -172,7 +174,8 @@ public final class BackupImportExecutor {
                                 savedSettings.settings(),
                                 savedSettings.source(),
                                 savedSettings.sinceNanos(),
-                                savedSettings.latestNanos())));
+                                savedSettings.latestNanos())),
+                entry.format().keepsRunsOfDeletedGroups() ? saved.deletion() : DeletionKind.NONE);
     }
 
     private List<GroupFamily> buildPushedFamilies() {

@@ -327,6 +327,9 @@ final class GroupMerge {
     private Group mergeRunHistory(Group current, boolean hasNewerPush) {
         boolean restoresFullState = entry.format().mergesOnUndo();
         RunHistory currentRuns = restoresFullState ? entry.history().runsOf(current) : current.runs();
+        if (hasNewerPush && entry.format().keepsRunsOfDeletedGroups()) {
+            currentRuns = RunHistoryMerger.addResolvedPushes(currentRuns, savedGroup.runs(), current.pushTimeNanos());
+        }
         RunHistory runs =
                 RunHistoryMerger.merge(currentRuns, savedGroup.runs(), restorable.savedAtNanos(), hasNewerPush);
         if (!runs.equals(current.runs())) {
@@ -340,7 +343,7 @@ final class GroupMerge {
                     hasRunSince
                             ? intervals.withEarlierRuns(savedGroup.effectiveRunIntervals())
                             : savedGroup.runIntervals().isEmpty() ? current.runIntervals() : savedGroup.runIntervals());
-            // Without run intervals, only a push after its creation shows that a group is not a one-off.
+            // Without run intervals, only a push after its creation shows that a group has run repeatedly.
             if (delta.group(current.key()) == null
                     && savedGroup.runIntervals().isEmpty()
                     && savedGroup.pushSequence() > savedGroup.createdSequence()) {

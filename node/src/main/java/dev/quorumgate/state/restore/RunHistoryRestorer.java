@@ -12,7 +12,11 @@ record RunHistoryRestorer(HistoryDelta history) {
      * @param isStored true if the runs were merged into a stored group, so that only the job settings are restored
      */
     void restore(Group group, DeletedGroup.UndoState undoState, boolean isStored) {
-        if (!isStored && history.findTombstone(group.key()) == null) {
+        Group existing = history.findTombstone(group.key());
+        // A deletion by selector leaves the same runs behind, but no longer expects the group.
+        boolean isReplaceable =
+                existing == null || (existing.isDeletedBySelector() && existing.lastRunNanos() <= group.lastRunNanos());
+        if (!isStored && isReplaceable) {
             switch (undoState.runLocation()) {
                 case EXPIRED ->
                     history.addTombstone(group.toBuilder().markExpired().build());

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param seriesExpiry the time without a push after which an individual series is removed, or zero for never
  * @param schedule the schedule, which overrides the job's learned interval
  * @param grace how late a run may be, and how long it may take if {@code maxDuration} is not set
- * @param eachGroup true if every group must run, false if any group of the job is enough
+ * @param eachGroup true for empty {@code runLabels}; only stored rules have false
  * @param limits the combined limits for all matching groups, excluding expired groups and each group's two timestamp
  *     series
  * @param resourceLabels the sorted names of the grouping labels that OTLP exports take from their resource

@@ -18,10 +18,11 @@ import java.util.stream.Stream;
  * @param finishedRuns the most recent finished runs, oldest first
  * @param openStarts the start pings that have no matching end ping yet, oldest first
  * @param log the tail of the output logged since the last start or end ping
+ * @param logRunId the ID of the run that {@code log} belongs to, or 0 if it is unknown
  * @param output the tail of the last failed run's output
  */
-public record PingHistory(List<Run> finishedRuns, List<Start> openStarts, String log, String output) {
-    public static final PingHistory NONE = new PingHistory(List.of(), List.of(), "", "");
+public record PingHistory(List<Run> finishedRuns, List<Start> openStarts, String log, long logRunId, String output) {
+    public static final PingHistory NONE = new PingHistory(List.of(), List.of(), "", 0, "");
 
     /** The maximum number of characters kept of a run's output. */
     public static final int OUTPUT_LENGTH_MAX = 2048;
@@ -154,6 +155,7 @@ public record PingHistory(List<Run> finishedRuns, List<Start> openStarts, String
                                 id != 0 && start.id == id ? new Start(start.timeNanos, id - 1, start.host) : start)
                         .toList(),
                 log,
+                logRunId,
                 output);
     }
 
@@ -164,19 +166,33 @@ public record PingHistory(List<Run> finishedRuns, List<Start> openStarts, String
             next.remove(isInProgress(next.get(0)) ? 1 : 0);
         }
         next.add(start);
-        return new PingHistory(finishedRuns, next, "", output);
+        return new PingHistory(finishedRuns, next, "", 0, output);
     }
 
-    public PingHistory appendLog(String text) {
+    /** Returns a copy with text logged by the run with the given ID, or 0. It replaces the log of another run. */
+    public PingHistory appendLog(String text, long runId) {
+        String earlier = runId == 0 || logRunId == 0 || runId == logRunId ? log : "";
         return new PingHistory(
-                finishedRuns, openStarts, Utf16.lastChars(joinLines(log, text), OUTPUT_LENGTH_MAX), output);
+                finishedRuns,
+                openStarts,
+                Utf16.lastChars(joinLines(earlier, text), OUTPUT_LENGTH_MAX),
+                runId == 0 ? logRunId : runId,
+                output);
+    }
+
+    /** Returns the output of an unfinished run, or an empty string if the log may belong to another run. */
+    public String logOf(Start start) {
+        boolean isOwner = logRunId == 0
+                ? start.equals(openStarts.get(openStarts.size() - 1)) && isInProgress(start)
+                : start.id == logRunId;
+        return isOwner ? log : "";
     }
 
     /**
      * Returns a copy with an end ping recorded, and paired with the latest open start that has the same run ID.
-     * {@code end} has no start time yet.
+     * {@code end} has no start time yet. If it is a failure, the log becomes its output.
      */
-    public PingHistory withEnd(Run end, String text) {
+    public PingHistory withEnd(Run end) {
         List<Start> stillOpen = new ArrayList<>(openStarts);
         long runId = Run.isClientRunId(end.id()) ? end.id() : 0;
         long startNanos = 0;
@@ -188,12 +204,10 @@ public record PingHistory(List<Run> finishedRuns, List<Start> openStarts, String
                 host = host.isEmpty() ? openStarts.get(i).host : host;
             }
         }
-        Run run = new Run(end.kind(), end.timeNanos(), startNanos, end.id(), end.value(), "", end.source(), host);
+        Run run = new Run(
+                end.kind(), end.timeNanos(), startNanos, end.id(), end.value(), end.detail(), end.source(), host);
         return new PingHistory(
-                RunHistory.appendBounded(finishedRuns, run),
-                stillOpen,
-                "",
-                run.isFailure() ? appendLog(text).log : output);
+                RunHistory.appendBounded(finishedRuns, run), stillOpen, "", 0, run.isFailure() ? log : output);
     }
 
     private static String joinLines(String earlier, String later) {
@@ -204,6 +218,7 @@ public record PingHistory(List<Run> finishedRuns, List<Start> openStarts, String
 
     long hash() {
         long hash = Hash64.mix(Hash64.of(log), Hash64.of(output));
+        hash = logRunId == 0 ? hash : Hash64.mix(hash, logRunId);
         for (Start start : openStarts) {
             hash = Hash64.mix(Hash64.mix(hash, start.timeNanos), start.id);
             hash = start.host.isEmpty() ? hash : Hash64.mix(hash, Hash64.of(start.host));

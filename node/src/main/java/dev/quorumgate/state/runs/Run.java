@@ -12,8 +12,9 @@ import java.util.stream.Stream;
  *
  * @param startNanos the start time, or 0 if the start was not reported
  * @param id the result of {@link #hashRunId} or {@link #idFromIdempotencyKey}, or 0 if the run has no ID
- * @param value the exit code, or the value that met the failure condition
- * @param detail the failure condition, or the reason for the refusal
+ * @param value the exit code, or the value that met the failure condition. For {@link Kind#EXPORTED}, the Unix seconds
+ *     at which the process's values last changed, or 0 if unknown
+ * @param detail the failure condition, the reason for the refusal, or why a ping's result could not be read
  * @param source the client's address
  * @param host the host name that the client reported, possibly empty
  */
@@ -64,6 +65,16 @@ public record Run(
 
     public Run withHost(String otherHost) {
         return new Run(kind, timeNanos, startNanos, id, value, detail, source, otherHost);
+    }
+
+    /** Returns a copy of a successful export's run that records when the process's values last changed. */
+    public Run withProgressAt(long seconds) {
+        return new Run(kind, timeNanos, startNanos, id, (double) seconds, detail, source, host);
+    }
+
+    /** Returns when a process's values last changed, in Unix seconds, or 0 if unknown. */
+    public long progressSeconds() {
+        return kind == Kind.EXPORTED ? (long) value : 0;
     }
 
     public static Run ofPush(Kind kind, long timeNanos, double value, String detail, String source) {

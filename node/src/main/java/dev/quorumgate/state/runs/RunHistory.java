@@ -2,6 +2,7 @@ package dev.quorumgate.state.runs;
 
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Warning;
+import dev.quorumgate.state.command.DeletionKind;
 import dev.quorumgate.state.rules.JobSettings;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -14,8 +15,9 @@ import java.util.stream.Stream;
  * The recorded runs of one group. Most groups have {@link #NONE}, because ordinary successful pushes are not recorded.
  *
  * @param pushes the most recent pushes that failed or recovered from a failure, oldest first
- * @param pushTimes the group's push times, if a rule evaluates each group separately
+ * @param pushTimes the group's push times, which {@code each_group} recorded before log format 13
  * @param warnings the latest warning of each kind
+ * @param deletion how the group was deleted, if these are the runs of a group tombstone
  */
 public record RunHistory(
         PingHistory pings,
@@ -23,9 +25,16 @@ public record RunHistory(
         Optional<PushHistory> pushTimes,
         ProcessHistory processes,
         List<RecordedWarning> warnings,
-        Optional<PingSettings> pingSettings) {
+        Optional<PingSettings> pingSettings,
+        DeletionKind deletion) {
     public static final RunHistory NONE = new RunHistory(
-            PingHistory.NONE, List.of(), Optional.empty(), ProcessHistory.NONE, List.of(), Optional.empty());
+            PingHistory.NONE,
+            List.of(),
+            Optional.empty(),
+            ProcessHistory.NONE,
+            List.of(),
+            Optional.empty(),
+            DeletionKind.NONE);
 
     /** The maximum length of each list of runs. Part of the log format. */
     public static final int RUNS_MAX = 20;
@@ -73,19 +82,39 @@ public record RunHistory(
     }
 
     public RunHistory with(PingHistory next) {
-        return new RunHistory(next, pushes, pushTimes, processes, warnings, pingSettings);
+        return new RunHistory(next, pushes, pushTimes, processes, warnings, pingSettings, deletion);
     }
 
     public RunHistory with(Run push) {
-        return new RunHistory(pings, appendBounded(pushes, push), pushTimes, processes, warnings, pingSettings);
+        return withPushes(appendBounded(pushes, push));
+    }
+
+    RunHistory withPushes(List<Run> next) {
+        return new RunHistory(pings, next, pushTimes, processes, warnings, pingSettings, deletion);
+    }
+
+    public RunHistory with(DeletionKind next) {
+        return new RunHistory(pings, pushes, pushTimes, processes, warnings, pingSettings, next);
+    }
+
+    /**
+     * Returns a copy without the rejected pushes since the last accepted one. They stay if that push met a failure
+     * condition, because they have replaced its details.
+     */
+    public RunHistory withoutLatestRefusals() {
+        int end = pushes.size();
+        while (end > 0 && pushes.get(end - 1).kind() == Run.Kind.REFUSED) {
+            end--;
+        }
+        return end > 0 && pushes.get(end - 1).isFailure() ? this : withPushes(pushes.subList(0, end));
     }
 
     public RunHistory with(ProcessHistory next) {
-        return new RunHistory(pings, pushes, pushTimes, next, warnings, pingSettings);
+        return new RunHistory(pings, pushes, pushTimes, next, warnings, pingSettings, deletion);
     }
 
     public RunHistory with(Optional<PingSettings> next) {
-        return new RunHistory(pings, pushes, pushTimes, processes, warnings, next);
+        return new RunHistory(pings, pushes, pushTimes, processes, warnings, next, deletion);
     }
 
     /** Returns the total number of finished runs recorded from pings, pushes and exports. */
@@ -104,14 +133,16 @@ public record RunHistory(
                 pushTimes,
                 processes,
                 warnings.stream().filter(each -> each.warning.kind() != kind).toList(),
-                pingSettings);
+                pingSettings,
+                deletion);
     }
 
     public RunHistory withWarnings(List<Warning> newWarnings, long timeNanos) {
         Map<Warning.Kind, RecordedWarning> latest = new EnumMap<>(Warning.Kind.class);
         newWarnings.forEach(warning -> latest.putIfAbsent(warning.kind(), new RecordedWarning(warning, timeNanos)));
         warnings.forEach(old -> latest.putIfAbsent(old.warning.kind(), old));
-        return new RunHistory(pings, pushes, pushTimes, processes, List.copyOf(latest.values()), pingSettings);
+        return new RunHistory(
+                pings, pushes, pushTimes, processes, List.copyOf(latest.values()), pingSettings, deletion);
     }
 
     /** Returns a copy with another push time recorded, in Unix seconds. */
@@ -119,13 +150,13 @@ public record RunHistory(
         PushHistory next = pushTimes
                 .map(old -> old.with(time, true, PushHistory.Retention.FULL))
                 .orElseGet(() -> PushHistory.of(time));
-        return new RunHistory(pings, pushes, Optional.of(next), processes, warnings, pingSettings);
+        return new RunHistory(pings, pushes, Optional.of(next), processes, warnings, pingSettings, deletion);
     }
 
     public RunHistory withoutPushTimes() {
         return pushTimes.isEmpty()
                 ? this
-                : new RunHistory(pings, pushes, Optional.empty(), processes, warnings, pingSettings);
+                : new RunHistory(pings, pushes, Optional.empty(), processes, warnings, pingSettings, deletion);
     }
 
     static List<Run> appendBounded(List<Run> earlier, Run run) {
@@ -164,6 +195,7 @@ public record RunHistory(
 
     public long hash() {
         long hash = hash(pushTimes.map(history -> history.hash(pings.hash())).orElseGet(pings::hash), pushes);
+        hash = deletion == DeletionKind.NONE ? hash : Hash64.mix(hash, Hash64.of(deletion.name()));
         for (RecordedWarning recorded : warnings) {
             hash = Hash64.mix(
                     Hash64.mix(hash, recorded.timeNanos),

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.runs;
 
+import dev.quorumgate.state.command.DeletionKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +27,18 @@ public final class RunHistoryMerger {
                 current.pingSettings()
                         .map(settings ->
                                 earlier.pingSettings().map(settings::merge).orElse(settings))
-                        .or(earlier::pingSettings));
+                        .or(earlier::pingSettings),
+                DeletionKind.NONE);
+    }
+
+    /** Returns the current runs with the earlier history's pushes, whose failures a push at the given time resolved. */
+    public static RunHistory addResolvedPushes(RunHistory current, RunHistory earlier, long pushTimeNanos) {
+        RunHistory merged = current.withPushes(mergeRuns(current.pushes(), earlier.pushes()));
+        return merged.lastPushFailure()
+                        .filter(run -> !current.pushes().contains(run))
+                        .isPresent()
+                ? merged.with(Run.ofPush(Run.Kind.RECOVERED, pushTimeNanos, 0, "", ""))
+                : merged;
     }
 
     private static PingHistory mergePings(PingHistory current, PingHistory earlier, long savedAtNanos) {
@@ -39,6 +51,7 @@ public final class RunHistoryMerger {
                 finishedRuns,
                 running.openStarts(),
                 running.log(),
+                running.logRunId(),
                 hasLaterFailure || finishedRuns.equals(current.finishedRuns()) ? current.output() : earlier.output());
     }
 

@@ -4,6 +4,7 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.command.DeletionKind;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.rules.Rules;
@@ -140,6 +141,15 @@ public record Group(
      */
     public boolean isStillExpected() {
         return isExpired || runs.pingSettings().isPresent();
+    }
+
+    /** Returns whether this group tombstone's failures still count. Before log format 13, a deletion cleared them. */
+    public boolean retainsFailures() {
+        return isExpired || runs.deletion() != DeletionKind.NONE;
+    }
+
+    public boolean isDeletedBySelector() {
+        return runs.deletion() == DeletionKind.BY_SELECTOR;
     }
 
     /** Returns the run intervals, deriving them from the last run time if none are stored, as after a single run. */

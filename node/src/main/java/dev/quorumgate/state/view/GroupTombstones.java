@@ -9,7 +9,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the runs and settings of groups that expired or were deleted by URL path. Expiry does not resolve a failure, so
+ * Keeps the runs and settings of groups that expired or were deleted. Neither resolves a failure, so
  * a failed run must outlive its group, as must the later runs that resolve it. The limits are part of the log format.
  * Immutable.
  *
@@ -24,6 +24,7 @@ public record GroupTombstones(
             SortedTree.empty(Comparator.naturalOrder()),
             SortedTree.empty(
                     Comparator.<Group, Boolean>comparing(group -> group.runs().isFailedOrUnfinished())
+                            .thenComparing(group -> !group.isDeletedBySelector())
                             .thenComparing(group -> group.runs().pingSettings().isPresent())
                             .thenComparing(group -> !group.runIntervals().isEmpty())
                             .thenComparing(OLDEST_FIRST)),
@@ -93,7 +94,7 @@ public record GroupTombstones(
         Group candidate = evictionOrder.firstKey();
         boolean isValuable = candidate == null
                 || candidate.runs().isFailedOrUnfinished()
-                || candidate.runs().pingSettings().isPresent();
+                || (candidate.runs().pingSettings().isPresent() && !candidate.isDeletedBySelector());
         return bytes > (isValuable ? BYTES_MAX : Math.min(BYTES_MAX, Math.max(BYTES_MIN, budgetBytes)))
                 ? candidate
                 : null;

@@ -163,6 +163,8 @@ final class CommandDecoder {
                 ping.getHost(),
                 RulesCodec.decodeSettings(ping.getSettings()),
                 ping.getMistake(),
+                ping.getScheduleError(),
+                ping.getFailureReason(),
                 ping.getChecked(),
                 decode(ping.getLimits()),
                 ping.getSource());

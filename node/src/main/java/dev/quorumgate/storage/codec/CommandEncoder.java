@@ -75,6 +75,8 @@ final class CommandEncoder implements Command.Visitor<dev.quorumgate.proto.log.C
                         .setSettings(RulesCodec.encodeSettings(ping.settings()))
                         .setHost(ping.host())
                         .setMistake(ping.error())
+                        .setScheduleError(ping.scheduleError())
+                        .setFailureReason(ping.failureReason())
                         .setChecked(ping.checked())
                         .setLimits(encode(ping.limits()))
                         .setSource(ping.source()))

@@ -2,7 +2,9 @@ package dev.quorumgate.storage.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.proto.log.Deletion;
 import dev.quorumgate.proto.log.SavedGroup.Settings;
+import dev.quorumgate.state.command.DeletionKind;
 import dev.quorumgate.state.command.GroupBackupState;
 import java.util.Optional;
 
@@ -26,7 +28,8 @@ public final class GroupBackupStateCodec {
                 .setExpired(saved.isExpired())
                 .setHasExports(saved.hasExports())
                 .setRenamed(saved.isRenamed())
-                .setGone(saved.isTombstone());
+                .setGone(saved.isTombstone())
+                .setDeletion(encode(saved.deletion()));
         saved.pingSettings().map(GroupBackupStateCodec::encode).ifPresent(encoded::setStated);
         saved.jobSettings().map(GroupBackupStateCodec::encode).ifPresent(encoded::setSettingsOfJob);
         saved.runIntervals()
@@ -78,6 +81,7 @@ public final class GroupBackupStateCodec {
                 saved.getHasExports(),
                 saved.getRenamed(),
                 saved.getGone(),
+                decode(saved.getDeletion()),
                 Optional.of(saved.getStated())
                         .filter(unused -> saved.hasStated())
                         .map(GroupBackupStateCodec::decode),
@@ -91,6 +95,22 @@ public final class GroupBackupStateCodec {
                                 intervals.getLastNanos(),
                                 intervals.getPauseSeconds(),
                                 intervals.getEarlierPauseSeconds())));
+    }
+
+    public static Deletion encode(DeletionKind kind) {
+        return switch (kind) {
+            case NONE -> Deletion.DELETION_NONE;
+            case BY_PATH -> Deletion.DELETION_BY_PATH;
+            case BY_SELECTOR -> Deletion.DELETION_BY_SELECTOR;
+        };
+    }
+
+    public static DeletionKind decode(Deletion kind) {
+        return switch (kind) {
+            case DELETION_NONE, UNRECOGNIZED -> DeletionKind.NONE;
+            case DELETION_BY_PATH -> DeletionKind.BY_PATH;
+            case DELETION_BY_SELECTOR -> DeletionKind.BY_SELECTOR;
+        };
     }
 
     private static Settings encode(GroupBackupState.SavedSettings saved) {

@@ -19,6 +19,7 @@ import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.view.DeletedGroup;
+import dev.quorumgate.storage.codec.GroupBackupStateCodec;
 import dev.quorumgate.storage.codec.PointsCodec;
 import dev.quorumgate.storage.codec.RulesCodec;
 import java.util.ArrayList;
@@ -75,7 +76,11 @@ final class RunRecords {
 
     static RunsRecord encodeRunHistory(RunHistory runs) {
         PingHistory pings = runs.pings();
-        RunsRecord.Builder record = RunsRecord.newBuilder().setLog(pings.log()).setOutput(pings.output());
+        RunsRecord.Builder record = RunsRecord.newBuilder()
+                .setLog(pings.log())
+                .setLogRunId(pings.logRunId())
+                .setOutput(pings.output())
+                .setDeletion(GroupBackupStateCodec.encode(runs.deletion()));
         pings.finishedRuns().forEach(run -> record.addPings(encodeRun(run)));
         pings.openStarts()
                 .forEach(start -> record.addOpenBuilder()
@@ -109,6 +114,7 @@ final class RunRecords {
                                         new PingHistory.Start(start.getTimeNanos(), start.getId(), start.getHost()))
                                 .toList(),
                         record.getLog(),
+                        record.getLogRunId(),
                         record.getOutput()),
                 record.getPushesList().stream().map(RunRecords::decodeRun).toList(),
                 record.hasTimes() ? Optional.of(decodePushHistory(record.getTimes())) : Optional.empty(),
@@ -119,7 +125,8 @@ final class RunRecords {
                         .map(warning -> new RunHistory.RecordedWarning(
                                 PointsCodec.decodeWarning(warning.getWarning()), warning.getTimeNanos()))
                         .toList(),
-                record.hasStated() ? Optional.of(decodePingSettings(record.getStated())) : Optional.empty());
+                record.hasStated() ? Optional.of(decodePingSettings(record.getStated())) : Optional.empty(),
+                GroupBackupStateCodec.decode(record.getDeletion()));
     }
 
     private static PingSettings decodePingSettings(RunsRecord.Stated record) {

@@ -110,6 +110,8 @@ class AdviceTest {
                     JobSettingsParser.parse(states ? Map.of("expected_every", List.of("1d")) : Map.of())
                             .settings(),
                     "",
+                    "",
+                    "",
                     true,
                     StoreLimits.UNLIMITED,
                     "test"));

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a scheduled job that stops succeeding alerts within the documented time, and a healthy job never does. */
+/** Goal: a scheduled job that stops succeeding alerts within the documented time, a healthy job never does, and no history shows more successes than occurred. */
 @Tag("slow")
 class AlertGuaranteeTest {
     private static final int SEEDS = Integer.getInteger("jobs.seeds", 400);
@@ -25,11 +25,13 @@ class AlertGuaranteeTest {
             job.simulate((evaluator, truth) -> {
                 seen.add(truth);
                 List<JobAlert> alerts = JobProblems.of(evaluator).alerts();
-                if (truth == ScheduledJob.Truth.ALERTS && alerts.isEmpty() && !job.isHiddenByDeletion()) {
+                if (truth == ScheduledJob.Truth.ALERTS && alerts.isEmpty()) {
                     violations.putIfAbsent(seed, "no alert for " + job);
                 } else if (truth == ScheduledJob.Truth.QUIET && !alerts.isEmpty()) {
                     violations.putIfAbsent(
                             seed, "the false alert '" + alerts.get(0).reason() + "' for " + job);
+                } else if (job.countInventedSuccesses(evaluator) > 0) {
+                    violations.putIfAbsent(seed, "an invented success for " + job);
                 }
             });
         }

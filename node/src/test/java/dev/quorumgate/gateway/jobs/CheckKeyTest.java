@@ -3,7 +3,6 @@ package dev.quorumgate.gateway.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.gateway.checks.KeyPatterns;
-import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.apply.TestPushes;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -17,20 +16,20 @@ class CheckKeyTest {
         "instance, backup-29001440-3, backup-*-3",
         "instance, mailer-7d9c6b5f48-q4wzn, mailer-*",
         "pod, migrate-x7k2p, migrate-*",
-        "instance, 3f9a0c17be21, *",
-        "ds, 2026-12-30, *",
-        "ds, 20261230T030000, *",
-        "instance, scheduled__2026-12-30T00:00:00+00:00, *",
-        "instance, etl-2026-12-30, etl-*",
+        "tenant, 3f9a0c17be21, 3f9a0c17be21",
+        "ds, 2026-12-30, 2026-12-30",
+        "instance, etl-2026-12-30, etl-2026-12-30",
+        "build, debian-12, debian-12",
+        "job_id, 7, 7",
         "ci_pipeline_id, 7, *",
         "run, weekly, weekly",
         "build, arm64, arm64",
         "instance, db-20240111, db-20240111",
         "pipeline, s3-sync, s3-sync",
         "port, 5432, 5432",
-        "run, 0B5E2C1A-7D3F-4A69-9C21-5F8E7A6B4D30, *"
+        "run, 0B5E2C1A-7D3F-4A69-9C21-5F8E7A6B4D30, 0B5E2C1A-7D3F-4A69-9C21-5F8E7A6B4D30"
     })
-    void replacesGeneratedIdWithWildcard(String name, String value, String expected) {
+    void replacesOnlyPodNamesAndBuildNumbers(String name, String value, String expected) {
         assertThat(KeyPatterns.toCheckKey(TestPushes.key("a", name, value))
                         .asMap()
                         .get(name))
@@ -47,7 +46,7 @@ class CheckKeyTest {
                 "postgres-primary-0",
                 "web-production-blue1"
             })
-    void keepsUserChosenLabelValue(String value) {
-        assertThat(KeyPatterns.maskGeneratedName(new Label("instance", value))).isEqualTo(value);
+    void keepsUserChosenHostName(String value) {
+        assertThat(KeyPatterns.maskHostName(value)).isEqualTo(value);
     }
 }

@@ -92,10 +92,9 @@ class ChecksTest {
         server.applyRules("rules:\n" + advice.get(0).rule());
         assertThat(alerts()).singleElement().asString().doesNotContain("learned");
 
-        List<String> withoutRule = List.of("pushed_instance=\"x\"", "severity=\"info\"");
         server.applyRules("rules: [{match: '{}', expected_every: 1h, labels: {severity: page}}]");
         assertThat(scene.jobStates()).containsExactly("a overdue");
-        assertThat(alerts()).singleElement().asString().contains(withoutRule);
+        assertThat(alerts()).singleElement().asString().contains("pushed_instance=\"x\"", "severity=\"page\"");
 
         server.applyRules("rules: [{match: '{}', expected_every: 1d}]");
         assertThat(alerts()).isEmpty();
@@ -118,24 +117,6 @@ class ChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"instance/x, instance/y, run_labels: []", "env/x/build/N, env/y/build/N, run_labels: [build]"})
-    void applyingSharedScheduleSuggestsRunLabels(
-            String firstPath, String secondPath, String setting, @TempDir Path directory) throws IOException {
-        for (String hours : List.of("3", "2")) {
-            ping(hours + "H", "/" + firstPath.replace("N", hours));
-            ping(hours + "H", "/" + secondPath.replace("N", hours));
-        }
-        List<Boolean> warned = new ArrayList<>();
-        for (String added : List.of("", setting, "each_group: false")) {
-            Path file = Files.writeString(
-                    directory.resolve("rules.yml"), "rules: [{match: '{}', expected_every: 1h, " + added + "}]");
-            warned.add(
-                    scene.runCli("rules", "apply", file.toString()).err().contains("to alert on each, add " + setting));
-        }
-        assertThat(warned).containsExactly(true, false, false);
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = {"build=1", "ds=2026-03-01"})
     void retiringExactRunIdRemovesOnlyMatchingGroup(String label) throws IOException {
         ping("2H", "/" + label.replace('=', '/').replaceFirst("1$", "2"));
@@ -147,19 +128,30 @@ class ChecksTest {
         assertThat(alerts()).isEmpty();
     }
 
-    @Test
-    void anyGroupSatisfiesScheduleUnlessRuleSetsRunLabels() throws IOException {
-        server.applyRules("rules: [{match: '{}', expected_every: 1h}]");
+    @ParameterizedTest
+    @ValueSource(strings = {"", "run_labels: []", "each_group: true"})
+    void ruleExpectsEachCheckToRun(String setting) throws IOException {
+        server.applyRules("rules: [{match: '{}', expected_every: 1h, " + setting + "}]");
         scene.backdate("5H").put("/metrics/job/a/env/prod", "m 1\n");
         scene.backdate("4H").put("/metrics/job/a/env/prod", "m 1\n");
+        server.delete("/metrics/job/a/env/prod");
         scene.backdate("1M").put("/metrics/job/a/env/staging", "m 1\n");
-        assertThat(scene.jobStates()).containsExactly("a ok");
-        assertThat(job().checks())
-                .extracting(Job.CheckState::hasMissedSharedSchedule)
-                .containsExactly(true, false);
 
-        server.applyRules("rules: [{match: '{}', expected_every: 1h, run_labels: []}]");
-        assertThat(scene.jobStates()).containsExactly("a overdue");
+        assertThat(alerts()).singleElement().asString().contains("env=\"prod\"").doesNotContain("info", "run_labels");
+    }
+
+    @Test
+    void eachGroupTurnsOffAutomaticGroupingAndRejectsFalse(@TempDir Path directory) throws IOException {
+        ping("2M", "/build/1/1");
+        ping("1M", "/build/2/0");
+        Path file = Files.writeString(directory.resolve("rules.yml"), "rules: [{match: '{}', each_group: false}]");
+
+        assertThat(scene.runCli("rules", "apply", file.toString()).err())
+                .contains("each_group", "run_labels: [instance]");
+        assertThat(alerts()).isEmpty();
+
+        server.applyRules("rules: [{match: '{}', each_group: true}]");
+        assertThat(alerts()).hasSize(1);
     }
 
     @ParameterizedTest
@@ -187,8 +179,8 @@ class ChecksTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"'', OK", "run_labels: [], FAILING", "run_labels: [host_name], OK"})
-    void newOtlpHostsClearFailureUnlessRunLabelsOmitsHost(String setting, Job.State state) throws IOException {
+    @CsvSource({"'', FAILING", "run_labels: [], FAILING", "run_labels: [host_name], OK"})
+    void newOtlpHostsClearFailureOnlyIfRunLabelsNamesHost(String setting, Job.State state) throws IOException {
         server.applyRules("rules: [{match: '{}', expected_every: 1d, failed_when: 'ok == 0', " + setting + "}]");
         for (int host = 0; host < 3; host++) {
             scene.exportOkGauge(
@@ -198,6 +190,7 @@ class ChecksTest {
         }
 
         assertThat(job().state()).isEqualTo(state);
+        assertThat(alerts()).allMatch(alert -> alert.contains("run_labels: [host_name]"));
     }
 
     @Test
@@ -214,19 +207,6 @@ class ChecksTest {
     void warnsAboutMisspelledRunLabel() throws IOException {
         assertThat(server.get("/ping/job/a/instance/x?run_labels=instnace").text())
                 .contains("warning: run_labels names no label");
-    }
-
-    @Test
-    void oneOffCheckIsOkWhileOtherChecksMeetSchedule() throws IOException {
-        ping("3H", "/instance/laptop?expected_every=1h");
-        ping("1H", "/instance/x?expected_every=1h");
-        ping("1M", "/instance/x");
-        ping("1M", "/instance/desktop?expected_every=1h");
-
-        assertThat(job().checks())
-                .hasSize(3)
-                .allMatch(check ->
-                        check.state() == Job.State.OK && check.expectation().isPresent());
     }
 
     @Test
@@ -262,16 +242,14 @@ class ChecksTest {
     }
 
     @Test
-    void buildsShareFailAfterCountAndClearAfterTwoSuccesses() throws IOException {
+    void buildsShareFailAfterCount() throws IOException {
         List<Integer> alerts = new ArrayList<>();
-        for (int build = 1; build <= 4; build++) {
-            ping(9 - build + "S", "/instance/build-" + build + (build <= 2 ? "/1" : "/0") + "?fail_after=2");
+        for (int build = 1; build <= 3; build++) {
+            ping(9 - build + "S", "/agent/x/build/" + build + (build <= 2 ? "/1" : "/0") + "?fail_after=2");
             alerts.add(alerts().size());
         }
-        assertThat(alerts).containsExactly(0, 2, 0, 0);
 
-        server.applyRules("rules: [{match: '{}', fail_after: 1}]");
-        assertThat(alerts()).isEmpty();
+        assertThat(alerts).containsExactly(0, 1, 0);
     }
 
     @Test
@@ -326,7 +304,7 @@ class ChecksTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/build/", "/instance/build-", "/agent/x/build/"})
+    @ValueSource(strings = {"/build/", "/agent/x/build/"})
     void oldBuildsFollowNewScheduleEvenAfterTwoPings(String build) throws IOException {
         ping("50H", build + "1?expected_every=1h");
         ping("49H59M", build + "1/1");
@@ -375,19 +353,6 @@ class ChecksTest {
     }
 
     @Test
-    void deletingStoredGroupKeepsFailureOfOtherCheck() throws IOException {
-        server.applyRules("rules: [{match: '{}', expire_after: 1s, keep_push_time: 0s}]");
-        ping("2M", "/instance/x/1");
-        scene.expireGroups();
-        ping("1M", "");
-        server.delete("/metrics/job/a");
-        assertThat(alerts()).hasSize(1);
-
-        server.delete("/metrics/job/a");
-        assertThat(alerts()).isEmpty();
-    }
-
-    @Test
     void twoRulesForSameJobRaiseSeparateAlerts() throws IOException {
         server.applyRules(
                 "rules: [{match: 'i=~\"x.\"', expected_every: 1h, labels: {team: x}}, {match: '{}', expected_every: 1h, labels: {team: y}}]");
@@ -409,5 +374,18 @@ class ChecksTest {
         server.applyRules("rules:\n" + advice.get(advice.size() - 1).rule());
 
         assertThat(alerts()).singleElement().asString().contains("x-*").doesNotContain("learned");
+    }
+
+    @Test
+    void unfinishedRunShowsOnlyItsOwnOutput() throws IOException {
+        ping("5H", "/start?rid=one&max_duration=1h");
+        server.post("/ping/job/a/log?rid=one", "from one");
+        assertThat(job().failure().orElseThrow().output()).isEqualTo("from one");
+
+        server.post("/ping/job/a/log?rid=two", "from two");
+        assertThat(job().failure().orElseThrow().output()).isEmpty();
+
+        scene.backdate("1M").post("/ping/job/a/1?rid=one", "killed");
+        assertThat(job().failure().orElseThrow().output()).isEqualTo("killed");
     }
 }

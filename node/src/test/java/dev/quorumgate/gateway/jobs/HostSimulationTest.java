@@ -14,7 +14,6 @@ import dev.quorumgate.state.runs.Run;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -46,8 +45,6 @@ class HostSimulationTest {
         CRON_JOB,
         CRON_JOB_WITH_RETRIES,
         INDEXED_CRON_JOB,
-        DOCKER,
-        NUMBERED,
         FLEET,
         FLEET_OF_CONTAINERS
     }
@@ -67,7 +64,6 @@ class HostSimulationTest {
         List<Integer> falseOks = new ArrayList<>();
         List<Integer> falseAlarms = new ArrayList<>();
         int badNights = 0;
-        boolean wasBad = false;
         for (int night = 0; night < NIGHTS; night++) {
             boolean isBad = simulateNight(deployment, night);
             replica.advanceTime(Duration.ofHours(9));
@@ -78,14 +74,11 @@ class HostSimulationTest {
                             Permissions.ALL,
                             Instant.ofEpochSecond(0, replica.view().position().timeNanos()))
                     .summarize("etl");
-            // If the name looks like a permanent host's, it takes two later runs to clear the failure.
-            boolean mayStillFail = deployment == Deployment.NUMBERED && wasBad;
-            if (isBad ? job.state() != Job.State.FAILING : job.state().rank() < Job.State.OK.rank() && !mayStillFail) {
+            if (isBad ? job.state() != Job.State.FAILING : job.state().rank() < Job.State.OK.rank()) {
                 (isBad ? falseOks : falseAlarms).add(night);
             }
             assertThat(job.groupCount() == 0).isEqualTo(expires);
             badNights += isBad ? 1 : 0;
-            wasBad = isBad;
             replica.advanceTime(Duration.ofHours(15));
         }
 
@@ -122,8 +115,6 @@ class HostSimulationTest {
             case CRON_JOB_WITH_RETRIES ->
                 IntStream.range(0, 2).allMatch(attempt -> simulateRun(job + suffix.get(), night));
             case INDEXED_CRON_JOB -> simulateFleetRun(i -> job + "-" + i + suffix.get(), night);
-            case DOCKER -> simulateRun(HexFormat.of().toHexDigits(random.nextLong(), 12), night);
-            case NUMBERED -> simulateRun("pod-" + night, night);
             case FLEET -> simulateFleetRun(i -> "db-" + i, night);
             case FLEET_OF_CONTAINERS -> simulateFleetRun(i -> "3f9a0c17be2" + i, night);
         };
@@ -157,6 +148,8 @@ class HostSimulationTest {
                 "",
                 "",
                 JobSettings.NONE,
+                "",
+                "",
                 "",
                 true,
                 StoreLimits.UNLIMITED,

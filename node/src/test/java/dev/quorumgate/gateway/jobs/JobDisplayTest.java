@@ -35,28 +35,13 @@ class JobDisplayTest {
     }
 
     @Test
-    void showsGroupingHintsUntilRunLabelsIsSet() throws IOException {
-        String rule = "rules: [{match: '{}', expected_every: 1h, %s}]";
-        scene.server.applyRules(rule.formatted(""));
-        for (int hours = 12; hours >= 1; hours--) {
-            ping(hours, "shared/env/staging");
-            ping(hours, hours > 3 ? "shared/env/prod" : "merged/tenant/3f9a0c17be2" + hours);
-        }
-        ping(1, "cleared/port/5432/1");
-        ping(0, "cleared/port/5433");
-        ping(0, "cleared/port/5434");
+    void showsMergedGroupsUntilRunLabelsIsSet() throws IOException {
+        ping(2, "a/build/1");
+        ping(1, "a/build/2");
+        assertThat(fetchJobPage("a")).contains("has merged several groups", "set run_labels");
 
-        assertThat(fetchJobPage("shared"))
-                .contains("has missed the schedule of rule 1", "severity info", "set run_labels");
-        assertThat(fetchJobPage("merged")).contains("has merged several groups", "set run_labels");
-        assertThat(fetchJobPage("cleared")).contains("has cleared the failure", "set run_labels");
-        scene.server.applyRules(rule.formatted("run_labels: []"));
-        assertThat(scene.jobStates())
-                .containsExactlyInAnyOrder(
-                        "shared overdue", "merged overdue", "cleared failing, exit_code: exit code 1");
-        assertThat(scene.scrapeSamples("quorumgate_job_problem")).noneMatch(alert -> alert.contains("info"));
-        assertThat(fetchJobPage("shared") + fetchJobPage("merged") + fetchJobPage("cleared"))
-                .doesNotContain("set run_labels");
+        scene.server.applyRules("rules: [{match: '{}', run_labels: []}]");
+        assertThat(fetchJobPage("a")).doesNotContain("set run_labels");
     }
 
     @ParameterizedTest
@@ -68,7 +53,7 @@ class JobDisplayTest {
             switch (sender) {
                 case "push" -> scene.backdate(hours + "H").put("/metrics/job/a", "failed " + code + "\n");
                 case "rejected" -> scene.backdate(hours + "H").put("/metrics/job/a", code == 0 ? "m 1\n" : "m x\n");
-                case "build" -> ping(hours, "a/attempt/r" + hours + "/" + code);
+                case "build" -> ping(hours, "a/build/" + hours + "/" + code);
                 default -> ping(hours, "a/instance/x/" + code);
             }
             if (sender.equals("fleet")) {
@@ -98,16 +83,6 @@ class JobDisplayTest {
         ping(1, "a/shard/y/0");
 
         assertThat(fetchJobPage("a")).contains("No successful run is recorded");
-    }
-
-    @ParameterizedTest
-    @CsvSource({"'', no longer expects", "&run_labels=, add it to run_labels"})
-    void jobPageExplainsChecksThatRanOnce(String setting, String note) throws IOException {
-        for (int hours = 6; hours >= 0; hours -= 2) {
-            ping(hours, "a/instance/h" + hours + "?expected_every=1h" + setting);
-        }
-
-        assertThat(fetchJobPage("a")).contains(note);
     }
 
     @Test

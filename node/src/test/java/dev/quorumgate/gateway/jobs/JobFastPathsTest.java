@@ -270,6 +270,8 @@ class JobFastPathsTest {
                 "",
                 JobSettingsParser.parse(settings).settings(),
                 "",
+                "",
+                "",
                 true,
                 StoreLimits.UNLIMITED,
                 "test"));

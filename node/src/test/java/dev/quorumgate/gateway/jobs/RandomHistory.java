@@ -143,6 +143,8 @@ final class RandomHistory {
                     "",
                     JobSettingsParser.parse(parameters).settings(),
                     "",
+                    "",
+                    "",
                     true,
                     StoreLimits.UNLIMITED,
                     "test"));

@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -25,6 +27,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * Simulates a job with a stated schedule and a seeded combination of documented settings. The job succeeds for a while,
@@ -71,7 +74,26 @@ final class ScheduledJob {
         NONE,
         EXPIRY,
         DELETE_BEFORE_RUN,
-        DELETE_AFTER_SUCCESS
+        DELETE_AFTER_SUCCESS,
+        DELETE_AFTER_RUN
+    }
+
+    /** How the label that distinguishes the job's checks looks. A healthy check runs after the simulated one. */
+    private enum Neighbor {
+        NONE("main"),
+        TENANT("0b5e2c1a-7d3f-4a69-9c21-5f8e7a6b4d3%d"),
+        DATE("2026-03-1%d"),
+        CONTAINER("3f9a0c17be2%d");
+
+        private final String format;
+
+        Neighbor(String format) {
+            this.format = format;
+        }
+
+        String name(int index) {
+            return format.replace("%d", "" + index);
+        }
     }
 
     private record Event(long time, Runnable action) {}
@@ -87,6 +109,7 @@ final class ScheduledJob {
     private final Reports reports;
     private final Declaration declaration;
     private final Cleanup cleanup;
+    private final Neighbor neighbor;
     private final boolean usesCron;
     private final boolean hasPods;
     private final boolean hasRunIds;
@@ -98,6 +121,7 @@ final class ScheduledJob {
     private final boolean retriesPings;
     private final int failAfter;
     private final int goodRuns;
+    private int successes;
     private long now;
 
     ScheduledJob(int seed) {
@@ -111,14 +135,15 @@ final class ScheduledJob {
         usesCron = choose("cron", true, false);
         hasPods = choose("pods", true, false);
         hasRunIds = choose("rid", true, false);
-        hasRunLabels = declaration == Declaration.REGEX_RULE || choose("run_labels", true, true, false);
+        hasRunLabels = choose("run_labels", true, false);
+        neighbor = choose("neighbor", Neighbor.values());
         failAfter = choose("fail_after", 1, 3);
         cleanup = choose("cleanup", Cleanup.values());
         retriesPings = hasRunIds && choose("retried pings", true, false);
         hasMaxDuration = sendsStart() && choose("max_duration", true, false, false);
         boolean isDailyAndTimed = interval == DAY && sendsStart();
         duration = isDailyAndTimed ? choose("duration", 10L, 3 * HOUR) : 10;
-        hasShortSibling = isDailyAndTimed && hasRunLabels && choose("short sibling", true, false);
+        hasShortSibling = isDailyAndTimed && choose("short sibling", true, false);
         goodRuns = fate == Fate.HEALTHY || fate == Fate.STOPS || !sendsStart()
                 ? choose("good runs", 1, 8, interval == 120 ? 130 : 8)
                 : choose("good runs", 0, 1, 8);
@@ -162,11 +187,17 @@ final class ScheduledJob {
         replica.run(TestRules.set("rules: [{" + String.join(", ", rule) + "}]"));
     }
 
-    /** Returns whether the manual names this combination as one that {@code DELETE} requests hide. */
-    boolean isHiddenByDeletion() {
-        return cleanup == Cleanup.DELETE_BEFORE_RUN
-                && ((fate == Fate.FAILS && failAfter > 1 && !hasPods)
-                        || (fate == Fate.CRASHES && reports == Reports.BOTH_PINGS_AND_EARLY_PUSH));
+    /** Returns the number of successes that the history shows beyond those that have occurred. */
+    long countInventedSuccesses(JobEvaluator evaluator) {
+        Optional<Job> job = evaluator.findJob(JOB);
+        Stream<PastRun> runs = neighbor == Neighbor.NONE && !hasShortSibling
+                ? job.stream().flatMap(each -> each.runs().stream())
+                : job.stream()
+                        .flatMap(each -> each.checks().stream())
+                        .filter(check ->
+                                neighbor.name(0).equals(check.checkKey().asMap().get("task")))
+                        .flatMap(check -> check.runs().stream());
+        return runs.filter(run -> run.result() == PastRun.Result.OK).count() - successes;
     }
 
     /** Runs the simulation, and regularly passes the job's state and what it must be to the observer. */
@@ -178,14 +209,11 @@ final class ScheduledJob {
             // The first observation sees a run in progress. The others see the time between runs.
             for (long offset : List.of(duration * 2 / 3, duration + 30, interval - 10)) {
                 long time = startOf(run) + offset;
-                boolean isRunning = offset < duration;
                 Truth truth;
                 if (time < brokenFrom || fate == Fate.HEALTHY) {
                     truth = hadWeekendHang && run >= 2 && time < startOf(5) + duration ? Truth.EITHER : Truth.QUIET;
                 } else {
-                    // A DELETE clears a failure until the run fails again.
-                    boolean isCleared = isRunning && fate == Fate.FAILS && cleanup == Cleanup.DELETE_BEFORE_RUN;
-                    truth = time > alertsFrom && !isCleared ? Truth.ALERTS : Truth.EITHER;
+                    truth = time > alertsFrom ? Truth.ALERTS : Truth.EITHER;
                 }
                 if (truth == Truth.ALERTS || run < 10 || run % 20 == 0) {
                     at(time, () -> observer.accept(new JobEvaluator(replica.view(), Permissions.ALL, now()), truth));
@@ -223,8 +251,7 @@ final class ScheduledJob {
         if (!sendsStart() || hasMaxDuration) {
             return sendsStart() ? duration + 600 : 0;
         }
-        boolean losesHistory = !hasPods && cleanup != Cleanup.NONE && cleanup != Cleanup.EXPIRY;
-        return goodRuns == 0 || (losesHistory && hasShortSibling) ? 12 * HOUR : Math.max(HOUR, 2 * duration);
+        return goodRuns == 0 ? 12 * HOUR : Math.max(HOUR, 2 * duration);
     }
 
     private long startOf(int run) {
@@ -240,6 +267,10 @@ final class ScheduledJob {
             GroupingKey sibling = TestPushes.key(JOB, "task", "short");
             at(time, () -> ping(sibling, Command.Signal.START, -1));
             at(time + 1, () -> ping(sibling, Command.Signal.EXIT, -1));
+        }
+        if (neighbor != Neighbor.NONE) {
+            GroupingKey healthy = TestPushes.key(JOB, "task", neighbor.name(1));
+            at(startOf(run) + duration + 20, () -> report(healthy, -1, /* succeeds= */ true));
         }
         boolean isBroken = run >= goodRuns && fate != Fate.HEALTHY;
         boolean isWeekendHang = hadWeekendHang && run == 2;
@@ -268,6 +299,11 @@ final class ScheduledJob {
     }
 
     private void finishRun(GroupingKey key, int run, boolean succeeds) {
+        successes += succeeds ? 1 : 0;
+        report(key, run, succeeds);
+    }
+
+    private void report(GroupingKey key, int run, boolean succeeds) {
         if (reports == Reports.PUSH || reports == Reports.BOTH_PINGS_AND_FINAL_PUSH) {
             push(key, succeeds ? 1 : 0);
         }
@@ -277,7 +313,7 @@ final class ScheduledJob {
     }
 
     private void cleanUp(GroupingKey key, boolean hasSucceeded, int run) {
-        if (cleanup == Cleanup.DELETE_AFTER_SUCCESS && hasSucceeded) {
+        if (cleanup == Cleanup.DELETE_AFTER_RUN || (cleanup == Cleanup.DELETE_AFTER_SUCCESS && hasSucceeded)) {
             replica.run(new Command.Delete(key));
         }
         for (int tick = 0; tick < 3 && cleanup == Cleanup.EXPIRY; tick++) {
@@ -291,8 +327,9 @@ final class ScheduledJob {
 
     private GroupingKey keyOf(int run) {
         return hasPods
-                ? TestPushes.key(JOB, "task", "main", "pod", "etl-" + (29_000_000 + run * interval / 60) + "-x7k2p")
-                : TestPushes.key(JOB, "task", "main");
+                ? TestPushes.key(
+                        JOB, "task", neighbor.name(0), "pod", "etl-" + (29_000_000 + run * interval / 60) + "-x7k2p")
+                : TestPushes.key(JOB, "task", neighbor.name(0));
     }
 
     private void push(GroupingKey key, int ok) {
@@ -319,6 +356,8 @@ final class ScheduledJob {
                     "",
                     parsed.settings(),
                     parsed.error(),
+                    "",
+                    "",
                     true,
                     StoreLimits.UNLIMITED,
                     "test"));

@@ -33,7 +33,6 @@ class IneffectiveSettingsTest {
             aggregate: true, gauges: {'call*': last}     ; matches no stored gauge
             aggregate: true, drop_labels: zone           ; a group that the rule does not match
             expire_after: never, keep_push_time: 1h      ; its groups never expire
-            each_group: true, expected_every: never      ; no runs are expected
             failed_when: backup_sucess == 0              ; check its spelling
             failed_when: 'batch_count{status="F"} > 0'   ; did you mean "spring_batch_job_status"?
             failed_when: 'batch_sum{outcome="F"} > 0'    ; include "build", "instance", "spring_batch_job_status"

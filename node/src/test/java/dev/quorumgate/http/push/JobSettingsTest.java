@@ -216,6 +216,8 @@ class JobSettingsTest {
                         "",
                         daily,
                         "",
+                        "",
+                        "",
                         true,
                         StoreLimits.UNLIMITED,
                         "host:1"))

@@ -165,7 +165,7 @@ class BackupImportTest {
                 Optional.empty(),
                 Optional.empty());
         run(new Command.Ping(
-                KEY, Command.Signal.EXIT, 0, 0, "", "db-1", grace, "", true, StoreLimits.UNLIMITED, "host:1"));
+                KEY, Command.Signal.EXIT, 0, 0, "", "db-1", grace, "", "", "", true, StoreLimits.UNLIMITED, "host:1"));
         StateView backup = ping(0, "");
         Group saved = Objects.requireNonNull(backup.byKey().get(KEY));
         wipe();
@@ -426,6 +426,8 @@ class BackupImportTest {
                 output,
                 "",
                 JobSettings.NONE,
+                "",
+                "",
                 "",
                 true,
                 StoreLimits.UNLIMITED,

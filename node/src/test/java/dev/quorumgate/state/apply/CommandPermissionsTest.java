@@ -32,7 +32,8 @@ class CommandPermissionsTest {
                 new Command.PushGroups(List.of(permitted, push, permitted)),
                 TestPushes.failure(OTHER_TEAM, "invalid"),
                 new Command.RecordRefusal(OTHER_TEAM, "invalid", ""),
-                new Command.Ping(OTHER_TEAM, Command.Signal.EXIT, 1, 0, "", "", JobSettings.NONE, "", true, LIMITS, ""),
+                new Command.Ping(
+                        OTHER_TEAM, Command.Signal.EXIT, 1, 0, "", "", JobSettings.NONE, "", "", "", true, LIMITS, ""),
                 new Command.Export(
                         OTHER_TEAM,
                         List.of(),

@@ -293,6 +293,8 @@ public final class RandomMixedLog {
                                 Map.of("schedule", List.of("none")))))
                         .settings(),
                 pick(List.of("", "", "a mistake")),
+                "",
+                "",
                 flags.checked(),
                 flags.storeLimits(),
                 "test");

@@ -94,6 +94,8 @@ public final class RandomRunLog {
                         "",
                         JobSettings.NONE,
                         "",
+                        "",
+                        "",
                         true,
                         StoreLimits.UNLIMITED,
                         "test");

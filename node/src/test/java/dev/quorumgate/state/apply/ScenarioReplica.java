@@ -103,6 +103,8 @@ final class ScenarioReplica {
                 "",
                 settings,
                 "",
+                "",
+                "",
                 true,
                 StoreLimits.UNLIMITED,
                 "host:1");

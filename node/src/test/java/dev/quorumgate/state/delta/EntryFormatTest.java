@@ -96,6 +96,8 @@ class EntryFormatTest {
                 "rack-7",
                 JobSettings.NONE,
                 "",
+                "",
+                "",
                 true,
                 StoreLimits.UNLIMITED,
                 "test");

@@ -172,6 +172,9 @@ public final class DoctorCommand extends OnlineCommand {
         });
         BackupCheck.run(replies, findings);
         AccessCheck.run(replies, findings);
+        if (node == null) {
+            JobsCheck.run(endpoints, status, findings);
+        }
         return replies;
     }
 

@@ -186,6 +186,7 @@ final class GroupSplitter {
                 group.hasExports(),
                 group.isRenamed() || (group.key().hasLabel("instance") && !key.hasLabel("instance")),
                 context.isTombstone(),
+                group.runs().deletion(),
                 group.runs()
                         .pingSettings()
                         .map(stored -> new GroupBackupState.SavedSettings(

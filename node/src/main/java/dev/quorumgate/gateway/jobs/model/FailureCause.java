@@ -8,6 +8,7 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.view.Group;
 import java.time.Duration;
 import java.util.List;
@@ -31,7 +32,8 @@ public record FailureCause(
         REFUSED,
         CONDITION,
         EXIT_CODE,
-        UNFINISHED;
+        UNFINISHED,
+        SCHEDULE;
 
         public String lowerCaseName() {
             return name().toLowerCase(Locale.ROOT);
@@ -89,11 +91,27 @@ public record FailureCause(
                 start.host());
     }
 
+    public static FailureCause forHungProcess(GroupingKey key, Run process, String predicate) {
+        return new FailureCause(
+                Cause.UNFINISHED, key, process.startOrEndNanos(), "the process " + predicate, "", "", process.host());
+    }
+
+    public static FailureCause forInvalidSchedule(GroupingKey key, RunHistory.RecordedWarning error) {
+        return new FailureCause(
+                Cause.SCHEDULE,
+                key,
+                error.timeNanos(),
+                "the ping's schedule is invalid: " + error.warning().subject(),
+                "",
+                "",
+                "");
+    }
+
     /** Formats the reason for a failed run. Older runs no longer have their detail message. */
     private static String formatReason(Run failedRun) {
         return switch (failedRun.kind()) {
             case EXITED -> "exit code " + (long) failedRun.value();
-            case FAILED -> "the job reported a failure";
+            case FAILED -> failedRun.detail().isEmpty() ? "the job reported a failure" : failedRun.detail();
             case CONDITION_MET ->
                 "the value " + formatNumber(failedRun.value()) + " was pushed (failed_when"
                         + (failedRun.detail().isEmpty() ? "" : ": " + failedRun.detail()) + ")";

@@ -23,8 +23,7 @@ import java.util.Optional;
  * @param failingCheckCount the number of failing checks
  * @param pushTimeNanos the time of the last successful push or the end of the last run, in Unix nanoseconds; 0 for
  *     never
- * @param lastSuccess the last success of the check that determines the job's state, or of the whole job if that check
- *     is a failed one-off
+ * @param lastSuccess the last success of the check that determines the job's state
  * @param expectation the next expected run, or empty if there are too few runs to learn an interval, or no run is
  *     expected
  * @param failure the latest unresolved failure
@@ -34,7 +33,7 @@ import java.util.Optional;
  * @param reports the latest results of individual groups, newest first; empty in a job list
  * @param pingSettings the most recently changed ping settings among the checks, even if a rule overrides them
  * @param explanation why the job is in its state, and what will change the state
- * @param groupingHints hints on how automatic grouping has affected the job; empty in a job list
+ * @param groupingHints hints on which groups are or should be one check; empty in a job list
  * @param checks the requested checks, worst state first; empty in a job list
  */
 public record Job(
@@ -63,7 +62,6 @@ public record Job(
      *
      * @param checkKey the check's labels, with a wildcard for each generated value
      * @param lastGroup the key of the group that reported last
-     * @param hasMissedSharedSchedule true if the check has missed a run while other groups satisfy its rule's schedule
      */
     public record CheckState(
             GroupingKey checkKey,
@@ -75,7 +73,6 @@ public record Job(
             Optional<Expectation> expectation,
             Optional<FailureCause> failure,
             Optional<FlappingCheck> flapping,
-            boolean hasMissedSharedSchedule,
             Optional<Instant> runningSince,
             List<PastRun> runs,
             List<PastRun> reports,

@@ -45,6 +45,7 @@ public record GroupRow(
                 case REFUSED -> "Push rejected";
                 case CONDITION, EXIT_CODE -> "Run failed";
                 case UNFINISHED -> "Run never finished; it started";
+                case SCHEDULE -> "Invalid schedule";
             };
             return new Failure(
                     title,

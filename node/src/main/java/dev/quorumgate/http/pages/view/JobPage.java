@@ -74,9 +74,7 @@ public record JobPage(
         }
 
         public boolean hasProblem() {
-            return check.state() == Job.State.FAILING
-                    || check.state() == Job.State.OVERDUE
-                    || check.hasMissedSharedSchedule();
+            return check.state() == Job.State.FAILING || check.state() == Job.State.OVERDUE;
         }
 
         /**

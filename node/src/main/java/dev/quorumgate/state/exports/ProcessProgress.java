@@ -1,0 +1,41 @@
+package dev.quorumgate.state.exports;
+
+import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.sum.CumulativeToDelta;
+import java.util.regex.Pattern;
+
+/**
+ * Detects whether an OTLP export changes a value of its process. That distinguishes a service that works on a schedule
+ * from a process that hangs, because both keep exporting. Single-use.
+ */
+final class ProcessProgress {
+    /** Matches the metrics of runtimes and SDKs, which change even while a process hangs. Part of the log format. */
+    private static final Pattern RUNTIME_METRIC = Pattern.compile(
+            "(jvm|go|nodejs|v8js|cpython|dotnet|runtime|system|otel|otlp)[_.]|process[_.](cpu|memory|runtime|uptime|thread|open|files|context|disk|network|paging)|queueSize|processed(Spans|Logs)");
+
+    private boolean hasProgressed;
+
+    void observeChange(MetricFamily family) {
+        hasProgressed = hasProgressed || !isRuntimeMetric(family);
+    }
+
+    void observeDeltas(MetricFamily deltas) {
+        if (hasProgressed || isRuntimeMetric(deltas)) {
+            return;
+        }
+        for (MetricCursor point = deltas.cursor(); !hasProgressed && point.nextMetric(); ) {
+            var delta = CumulativeToDelta.decodeValue(point.value());
+            hasProgressed = CumulativeToDelta.hasPositiveCount(delta)
+                    || delta.getGauge().getValue() != 0;
+        }
+    }
+
+    boolean hasProgressed() {
+        return hasProgressed;
+    }
+
+    private static boolean isRuntimeMetric(MetricFamily family) {
+        return RUNTIME_METRIC.matcher(family.name()).lookingAt();
+    }
+}
