@@ -61,7 +61,9 @@ final class CrontabLine {
                 }
                 String step = range.group(3);
                 int from = range.group(1) == null ? min : parseValue(range.group(1));
-                int defaultEnd = range.group(1) == null || step != null ? max : from;
+                // As in Kubernetes, a weekday step without an end stops at Saturday. Debian's cron rejects it.
+                int openEnd = this == WEEKDAY ? Math.max(from, SUNDAY - 1) : max;
+                int defaultEnd = range.group(1) == null || step != null ? openEnd : from;
                 int to = range.group(2) != null ? parseValue(range.group(2)) : defaultEnd;
                 to = this == WEEKDAY && to == 0 && from > 0 ? SUNDAY : to;
                 int stepSize = step == null ? 1 : Integer.parseInt(step);
