@@ -23,6 +23,11 @@ public final class SpellingSuggestions {
                 .filter(word -> editDistance(word, input) <= Math.max(word.length(), input.length()) / 2);
     }
 
+    /** Returns whether at most {@code editsMax} replaced, inserted or deleted characters turn the input into the word. */
+    public static boolean isNear(String input, String word, int editsMax) {
+        return Math.abs(input.length() - word.length()) <= editsMax && editDistance(word, input) <= editsMax;
+    }
+
     /** Returns the Levenshtein distance: the number of characters to replace, insert or delete. */
     private static int editDistance(String a, String b) {
         int[] previous = new int[b.length() + 1];

@@ -23,25 +23,14 @@ public final class JobSettingsParser {
     private static final int SCHEDULE_LENGTH_MAX = 300;
     private static final int RUN_LABELS_MAX = 10;
 
-    /** Parameter names that users know from other tools, each with the correct name to suggest. */
-    private static final List<Map.Entry<String, String>> NAME_SUGGESTIONS = List.of(
-            Map.entry("tz", "timezone"),
-            Map.entry("time_zone", "timezone"),
-            Map.entry("cron", "schedule"),
-            Map.entry("every", "expected_every"),
-            Map.entry("max_runtime", "max_duration"),
-            Map.entry("max-duration", "max_duration"),
-            Map.entry("expected-every", "expected_every"),
-            Map.entry("run_label", "run_labels"),
-            Map.entry("run-labels", "run_labels"),
-            Map.entry("fail-after", "fail_after"));
-
     /**
      * The valid settings of a ping.
      *
      * @param error describes the settings that were ignored; empty if there are none
+     * @param scheduleError the part of {@code error} that explains why an attempt to state a schedule failed; empty if
+     *     the settings have a schedule, or the ping does not try to state one
      */
-    public record Result(JobSettings settings, String error) {}
+    public record Result(JobSettings settings, String error, String scheduleError) {}
 
     private final Map<String, List<String>> parameters;
     private final List<String> errors = new ArrayList<>();
@@ -52,25 +41,26 @@ public final class JobSettingsParser {
 
     /** Parses a ping's settings. An invalid setting does not affect the others, because cron discards the warning. */
     public static Result parse(Map<String, List<String>> parameters) {
-        JobSettingsParser parser = new JobSettingsParser(parameters);
-        JobSettings settings = parser.parseSettings();
-        return new Result(settings, String.join("; ", parser.errors));
+        return new JobSettingsParser(parameters).parseSettings();
     }
 
-    private JobSettings parseSettings() {
-        for (Map.Entry<String, String> suggestion : NAME_SUGGESTIONS) {
-            if (parameters.containsKey(suggestion.getKey())) {
-                errors.add("write " + suggestion.getValue() + " instead of " + suggestion.getKey());
-            }
-        }
+    private Result parseSettings() {
         boolean clearsEarlier = parameters
                 .keySet()
                 .removeAll(Stream.of("schedule", "expected_every")
                         .filter(name -> readParameter(name).equals(NONE))
                         .toList());
-        return new JobSettings(
+        Optional<ScheduleSpec> schedule = parseSchedule(clearsEarlier);
+        if (schedule.isEmpty()) {
+            reportMisspelled("expected_every", "schedule");
+        }
+        boolean hasFailedSchedule = schedule.isEmpty() && !errors.isEmpty();
+        reportMisspelled("timezone");
+        String scheduleError = hasFailedSchedule ? String.join("; ", errors) : "";
+        reportMisspelled("max_duration", "run_labels", "fail_after");
+        JobSettings settings = new JobSettings(
                 clearsEarlier,
-                parseSchedule(clearsEarlier),
+                schedule,
                 parseDuration("grace", NONE),
                 parseDuration("max_duration", NONE),
                 parseParameter(
@@ -82,6 +72,15 @@ public final class JobSettingsParser {
                         JobSettingsParser::parseRunLabels,
                         "up to " + RUN_LABELS_MAX
                                 + " grouping labels other than job, such as instance,build, an empty value if no label changes, or none for automatic grouping"));
+        return new Result(settings, String.join("; ", errors), scheduleError);
+    }
+
+    private void reportMisspelled(String... settings) {
+        for (String setting : settings) {
+            MisspelledSettings.find(setting, parameters)
+                    .ifPresent(name -> errors.add(
+                            "write " + setting + " instead of " + Utf16.truncate(name.replaceAll("\\s", " "), 50)));
+        }
     }
 
     private static Optional<List<String>> parseRunLabels(String text) {
@@ -120,7 +119,9 @@ public final class JobSettingsParser {
         String text = readParameter("schedule");
         if (text.length() > SCHEDULE_LENGTH_MAX) {
             errors.add("schedule: expected up to " + SCHEDULE_LENGTH_MAX + " characters");
-        } else if (zone.isEmpty() && Stream.of("timezone", "tz", "time_zone").anyMatch(parameters::containsKey)) {
+        } else if (zone.isEmpty()
+                && (parameters.containsKey("timezone")
+                        || MisspelledSettings.find("timezone", parameters).isPresent())) {
             errors.add("schedule is ignored, because its time zone is unknown");
         } else {
             try {

@@ -12,6 +12,7 @@ import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.gateway.rules.UnmonitoredJobs;
 import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
+import dev.quorumgate.http.server.QueryString;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.command.Command;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: a job can set its own schedule through ping parameters. */
 class JobSettingsTest {
@@ -121,6 +123,49 @@ class JobSettingsTest {
         assertThat(response).contains(warning);
         assertThat(response.contains("warning: ")).isEqualTo(!warning.isEmpty());
         assertThat(scene.jobStates()).containsExactly("a overdue");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            expect_every=1d                     | write expected_every instead of expect_every
+            expectedEvery=1d&grace=soon         | write expected_every instead of expectedEvery
+            excepted_every=1d                   | write expected_every instead of excepted_every
+            amp;expected_every=1d               | write expected_every instead of amp;expected_every
+            every=1day                          | write expected_every instead of every
+            interval=1h                         | write expected_every instead of interval
+            shedule=daily                       | write schedule instead of shedule
+            Schedule=daily                      | write schedule instead of Schedule
+            cron=0+3+*+*+*                      | write schedule instead of cron
+            expected_every=1day                 | got "1day"
+            expected_every=                     | got ""
+            schedule=H+2+*+*+*                  | Jenkins
+            schedule=daily&timezone=Berlin      | such as Europe/Berlin
+            schedule=daily&tz=UTC               | write timezone instead of tz
+            schedule=daily&timezon=Asia/Tokyo   | write timezone instead of timezon
+            timezone=UTC                        | timezone needs schedule
+            """)
+    void failedAttemptToStateScheduleNamesItsMistake(String query, String mistake) {
+        JobSettingsParser.Result result = JobSettingsParser.parse(QueryString.parse(query));
+
+        assertThat(result.settings().schedule()).isEmpty();
+        assertThat(result.scheduleError()).contains(mistake).doesNotContain("soon");
+        assertThat(result.error()).contains(result.scheduleError());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "period=2026-12&create=1&env=&interval=0",
+                "scheduler=airflow&scheduled=03:00&schedule_id=7&reschedule=1&module=a",
+                "cron=1&expected=100&expected_rows=5&expected_ver=2&tz=UTC",
+                "grace=soon&run-labels=pod",
+                "schedule=none&timezone=UTC",
+                "expected_every=never&shedule=daily",
+                "expected_every=1d&schedule=H+2+*+*+*"
+            })
+    void otherParametersAreNoFailedSchedule(String query) {
+        assertThat(JobSettingsParser.parse(QueryString.parse(query)).scheduleError())
+                .isEmpty();
     }
 
     @Test
