@@ -202,11 +202,9 @@ public final class NodeApi {
             routes.delete("/metrics" + keyPath, delete::deleteGroup, HandlerLabel.of("delete"), SAME_SITE);
         }
         PingHandler ping = new PingHandler(node.pushes(), limits.bodies());
-        for (String keyPath : GROUPING_KEY_PATHS) {
-            routes.get("/ping" + keyPath, ping, HandlerLabel.of("ping"), SAME_SITE);
-            routes.post("/ping" + keyPath, ping, HandlerLabel.of("ping"), SAME_SITE);
-            routes.put("/ping" + keyPath, ping, HandlerLabel.of("ping"), SAME_SITE);
-        }
+        routes.get("/ping/*", ping, HandlerLabel.of("ping"), SAME_SITE);
+        routes.post("/ping/*", ping, HandlerLabel.of("ping"), SAME_SITE);
+        routes.put("/ping/*", ping, HandlerLabel.of("ping"), SAME_SITE);
         if (web.adminApiEnabled()) {
             routes.put("/api/v1/admin/wipe", delete::wipe, HandlerLabel.of("wipe"), SAME_SITE);
         }

@@ -17,8 +17,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Handles {@code /ping/job/JOB{/NAME/VALUE}[/start|/fail|/log|/CODE]}, which reports a run in the format that
- * Healthchecks clients use.
+ * Handles {@code /ping/job/JOB{/NAME/VALUE}[/start|/fail|/log|/CODE]}, which reports a run, and the
+ * Healthchecks forms {@code /ping/UUID} and {@code /ping/KEY/SLUG} with the same suffixes.
  */
 public final class PingHandler implements Handler {
 
@@ -39,7 +39,7 @@ public final class PingHandler implements Handler {
         try {
             parsed = PingParser.parse(
                     Requests.path(ctx),
-                    PingQuery.parse(Objects.requireNonNullElse(ctx.queryString(), "")),
+                    Objects.requireNonNullElse(ctx.queryString(), ""),
                     Requests.header(ctx, Header.USER_AGENT),
                     service.settings().nameRules());
         } catch (RequestException malformed) {

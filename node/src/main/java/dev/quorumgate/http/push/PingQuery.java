@@ -1,18 +1,22 @@
 package dev.quorumgate.http.push;
 
 import dev.quorumgate.http.server.QueryString;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Parses a ping's query string. Some clients append their own query to a URL that already has one, as in
- * {@code ?expected_every=1d/fail?create=1}. Any other question mark is literal, for example in a message or a cron
- * field.
+ * The parameters and the result in a ping's query string. Some clients append their suffix and their own query to a URL
+ * that already has one, as in {@code ?expected_every=1d/fail?create=1}. Any other question mark is literal, for example
+ * in a message or a cron field.
+ *
+ * @param result the result of the whole ping
  */
-final class PingQuery {
+record PingQuery(Map<String, List<String>> parameters, PingResult result) {
     /**
      * Matches parameters whose values never contain a query string. A run ID that starts with {@code http} is excluded,
      * because it may be a build URL.
@@ -26,19 +30,99 @@ final class PingQuery {
     private static final Pattern BORGMATIC_QUERY_START =
             Pattern.compile("\\?(?=create=1$|status=(up|down)&msg=\\w++$)");
 
-    private PingQuery() {}
+    /** Matches a {@code name=value} parameter whose value has no slash of its own, so that a suffix follows it. */
+    private static final Pattern CERTAIN_SUFFIX =
+            Pattern.compile("(?s)(create|grace|max_duration|expected_every|fail_after|ping|status)=.*/.+");
 
     /**
-     * Parses a query string into the values of each parameter.
+     * Matches a parameter that ends in a suffix if the text after its last slash is one. In a cron expression, the only
+     * useful day-of-week step is {@code /7}. A run ID may end in an attempt number, unless it is a UUID.
+     */
+    private static final Pattern LIKELY_SUFFIX = Pattern.compile(String.join(
+            "|",
+            "(?!(m|msg|message)=)(.*/(fail|start)|[^/]*[^/=]/log)",
+            "(run_labels|timezone)=.*/[^/]*",
+            "(rid|schedule)=.*/log",
+            "host=(?![\\d.]+/|.*:)[^/]*/[^/]*",
+            "rid=\\p{XDigit}{8}(-?\\p{XDigit}{4}){4}\\p{XDigit}{8}/[^/]*",
+            "schedule=(\\S+ ){4}[^/ ]+/(?!7$)[^/]*"));
+
+    private static final Pattern MESSAGE = Pattern.compile("(m|msg|message)=");
+
+    /**
+     * Parses a query string.
      *
      * @param query the undecoded query string, so that {@code %3F} remains a literal question mark
+     * @param pathResult the result in the path, which only a clear failure in a parameter overrides
      */
-    static Map<String, List<String>> parse(String query) {
+    static PingQuery parse(String query, Optional<PingResult> pathResult) {
+        Map<String, List<String>> parameters = split(query);
+        List<PingResult> results = new ArrayList<>();
+        pathResult.ifPresent(results::add);
+        parameters.forEach((name, values) -> {
+            if (pathResult.isEmpty()) {
+                values.replaceAll(value -> removeSuffix(name, value, results));
+            }
+            for (String value : values) {
+                PingResult.parseParameter(name, value, name + "=" + value)
+                        .filter(result -> pathResult.isEmpty() || isClearFailure(name, value, result))
+                        .ifPresent(results::add);
+            }
+        });
+        return new PingQuery(
+                parameters,
+                results.stream()
+                        .reduce(PingResult::merge)
+                        .or(() -> findPossibleFailure(query))
+                        .orElse(PingResult.SUCCESS));
+    }
+
+    private static Map<String, List<String>> split(String query) {
         return QueryString.parse(Stream.of(
                         BORGMATIC_QUERY_START.matcher(query).replaceFirst("&").split("&", -1))
                 .map(parameter -> QUERY_FREE_PARAMETER.matcher(parameter).lookingAt()
                         ? QUERY_START.matcher(parameter).replaceFirst("&")
                         : parameter)
                 .collect(Collectors.joining("&")));
+    }
+
+    /** A number in a status parameter may be the client's own data. */
+    private static boolean isClearFailure(String name, String value, PingResult result) {
+        return result.isFailure()
+                && result.isReadable()
+                && (PingResult.isExitCodeName(name)
+                        || !PingResult.NUMBER.matcher(value.strip()).matches());
+    }
+
+    /** Returns the value without an appended suffix, and adds that suffix to {@code results}. */
+    private static String removeSuffix(String name, String value, List<PingResult> results) {
+        int slash = value.lastIndexOf('/');
+        if (slash < 0) {
+            return value;
+        }
+        String parameter = name + "=" + value.stripTrailing();
+        String suffix = value.substring(slash + 1).strip();
+        Optional<PingResult> result = Optional.empty();
+        if (CERTAIN_SUFFIX.matcher(parameter).matches()) {
+            result = PingResult.parseSuffix(suffix).or(() -> Optional.of(PingResult.unreadable(parameter)));
+        } else if (LIKELY_SUFFIX.matcher(parameter).matches()) {
+            result = PingResult.parseHealthchecksSuffix(suffix);
+        }
+        result.ifPresent(results::add);
+        return result.isPresent() ? value.substring(0, slash) : value;
+    }
+
+    /**
+     * Finds a failure that may have been appended to the query, as in {@code ?team=a/2}. It can only precede the end or
+     * a second query, and its slash is not encoded.
+     */
+    private static Optional<PingResult> findPossibleFailure(String query) {
+        return Stream.of(query.split("\\?", -1))
+                .map(part -> part.substring(part.lastIndexOf('&') + 1))
+                .filter(last -> last.contains("/") && !MESSAGE.matcher(last).lookingAt())
+                .filter(last -> PingResult.looksLikeFailure(
+                        QueryString.decodeLeniently(last.substring(last.lastIndexOf('/') + 1))))
+                .findFirst()
+                .map(PingResult::unreadable);
     }
 }

@@ -1,5 +1,7 @@
 package dev.quorumgate.http.push;
 
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.state.command.Command;
 import java.util.List;
 import java.util.Locale;
@@ -10,19 +12,38 @@ import java.util.regex.Pattern;
 /**
  * The event that a ping reports: a start, a log message, a failure or an exit code. It is parsed from a status word, a
  * number or a Unix signal name.
+ *
+ * @param reason why an unreadable result counts as a failure, and how to write it; empty for any other result
  */
-record PingResult(Command.Signal signal, int exitCode) {
+record PingResult(Command.Signal signal, int exitCode, String reason) {
     static final PingResult SUCCESS = new PingResult(Command.Signal.EXIT, 0);
 
+    private static final int REASON_LENGTH_MAX = 300;
+    private static final int QUOTE_LENGTH_MAX = 120;
+
     private static final Set<String> SUCCESS_WORDS =
-            Set.of("up", "ok", "success", "succeeded", "complete", "completed", "done", "finish", "finished");
-    private static final Set<String> SUCCESS_SUFFIXES =
-            Set.of("success", "succeeded", "ok", "up", "complete", "completed");
+            Set.of("up", "ok", "success", "successful", "succeeded", "pass", "passed", "complete", "completed");
+
+    /** Words that mean success only in a parameter. A script may append them to a path whatever its result. */
+    private static final Set<String> END_WORDS = Set.of("done", "finish", "finished");
+
     private static final Set<String> FAILURE_WORDS =
-            Set.of("fail", "failed", "failure", "down", "error", "timeout", "cancelled", "canceled");
+            Set.of("fail", "failed", "failure", "down", "error", "timeout", "timedout", "cancelled", "canceled");
     private static final Set<String> START_WORDS = Set.of("start", "started", "run", "running", "in_progress");
 
     static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,10}");
+
+    /** Matches the non-zero exit codes of Unix, and the error codes of Windows. Other numbers are more likely IDs. */
+    private static final Pattern LIKELY_EXIT_CODE =
+            Pattern.compile("[1-9]\\d?|1\\d\\d|2[0-4]\\d|25[0-5]|-\\d+|[2-4]\\d{9}");
+
+    private static final Pattern EXIT_CODE_NAME = Pattern.compile("(?i)rc|exit([-_]?(code|status))?");
+    private static final Pattern STATUS_NAME = Pattern.compile("(?i)s|status([-_]?code)?");
+    private static final Pattern HTTP_SUCCESS = Pattern.compile("[23]0\\d");
+    private static final Pattern LONG_NUMBER = Pattern.compile("\\d{4,}");
+
+    /** Matches the signals that end jobs. Other signal names, such as ILL and IO, are also common abbreviations. */
+    private static final Pattern COMMON_SIGNAL = Pattern.compile("KILL|TERM|SEGV|ABRT|SIG.*");
 
     /** The Linux signal names in numeric order, starting at 1. systemd passes these names in {@code EXIT_STATUS}. */
     private static final List<String> SIGNAL_NAMES = List.of(
@@ -31,23 +52,74 @@ record PingResult(Command.Signal signal, int exitCode) {
 
     private static final int SIGNAL_EXIT_CODE_BASE = 128;
 
-    /**
-     * Parses a final path segment that cannot be part of a label. GitLab's "timedout" counts as a failure only in this
-     * position.
-     */
-    static Optional<PingResult> parseLastSegment(String text) {
-        return parsePathSuffix(text.equals("timedout") ? "timeout" : text);
+    private PingResult(Command.Signal signal, int exitCode) {
+        this(signal, exitCode, "");
+    }
+
+    static PingResult failure(String reason) {
+        return new PingResult(Command.Signal.FAIL, 0, Utf16.truncate(reason, REASON_LENGTH_MAX));
+    }
+
+    static PingResult unreadable(String text) {
+        return failure("cannot read the result " + quote(text)
+                + "; end the path, before any query, in /0 for a success, or in /fail or the exit code");
+    }
+
+    /** Returns the failure for a last label that may be meant as a result. */
+    static PingResult misplaced(String text) {
+        return failure(
+                "cannot tell whether " + quote(text)
+                        + " is a label or a result; write /NAME/VALUE for each label, and then /start, /0, /fail or the exit code");
+    }
+
+    private static String quote(String text) {
+        return Utf16.truncate(GoQuote.quote(text), QUOTE_LENGTH_MAX);
+    }
+
+    /** Parses a path suffix. CI pipelines append their status, so it may also be a word for a failure or a success. */
+    static Optional<PingResult> parseSuffix(String rawText) {
+        String text = rawText.strip(); // a script with CRLF line endings appends a carriage return
+        return parseHealthchecksSuffix(text)
+                .or(() -> parseStatusWord(text)
+                        .filter(result -> result.isFailure() || SUCCESS_WORDS.contains(text.toLowerCase(Locale.ROOT))));
+    }
+
+    /** Returns whether text that may be part of a label or parameter would report a failure as a suffix. */
+    static boolean looksLikeFailure(String text) {
+        return parseSuffix(text).filter(PingResult::isFailure).isPresent()
+                && (!NUMBER.matcher(text.strip()).matches()
+                        || LIKELY_EXIT_CODE.matcher(text.strip()).matches());
     }
 
     /**
-     * Parses a path suffix as a run result. CI pipelines append their status, so the success words that correspond to
-     * the failure words are accepted too.
+     * Parses a parameter that carries a result in Uptime Kuma, Sentry, Cronitor or Dead Man's Snitch, or that users are
+     * likely to try. Returns empty for any other parameter.
+     *
+     * @param text the input to quote if the value is unreadable
      */
-    static Optional<PingResult> parsePathSuffix(String text) {
-        return parseHealthchecksSuffix(text)
-                .or(() -> parseStatusWord(text)
-                        .filter(result ->
-                                result.isFailure() || SUCCESS_SUFFIXES.contains(text.toLowerCase(Locale.ROOT))));
+    static Optional<PingResult> parseParameter(String name, String rawValue, String text) {
+        String value = rawValue.strip();
+        Optional<PingResult> result;
+        if (isExitCodeName(name)) {
+            result = parseStatusOrExitCode(value);
+        } else if (STATUS_NAME.matcher(name).matches()) {
+            result = HTTP_SUCCESS.matcher(value).matches()
+                    ? Optional.of(SUCCESS)
+                    : parseStatusOrExitCode(value)
+                            .filter(unused -> !LONG_NUMBER.matcher(value).matches());
+        } else if (name.equalsIgnoreCase("state") || name.equalsIgnoreCase("result")) {
+            result = value.equals("0") || COMMON_SIGNAL.matcher(value).matches()
+                    ? parseExitCode(value)
+                    : parseStatusWord(value);
+        } else {
+            return Optional.empty();
+        }
+        return result.or(() -> Optional.of(unreadable(text)));
+    }
+
+    /** Returns whether a number in this parameter can only be the job's exit code. */
+    static boolean isExitCodeName(String name) {
+        return EXIT_CODE_NAME.matcher(name).matches();
     }
 
     /**
@@ -63,17 +135,17 @@ record PingResult(Command.Signal signal, int exitCode) {
         };
     }
 
-    static Optional<PingResult> parseStatusOrExitCode(String text) {
+    private static Optional<PingResult> parseStatusOrExitCode(String text) {
         return parseStatusWord(text).or(() -> parseExitCode(text));
     }
 
-    static Optional<PingResult> parseStatusWord(String text) {
+    private static Optional<PingResult> parseStatusWord(String text) {
         String word = text.toLowerCase(Locale.ROOT);
         if (FAILURE_WORDS.contains(word) || START_WORDS.contains(word)) {
             return Optional.of(
                     new PingResult(START_WORDS.contains(word) ? Command.Signal.START : Command.Signal.FAIL, 0));
         }
-        return SUCCESS_WORDS.contains(word) ? Optional.of(SUCCESS) : Optional.empty();
+        return SUCCESS_WORDS.contains(word) || END_WORDS.contains(word) ? Optional.of(SUCCESS) : Optional.empty();
     }
 
     /** Parses a numeric exit code, or the name of the signal that killed the process. */
@@ -90,22 +162,29 @@ record PingResult(Command.Signal signal, int exitCode) {
                 : Optional.empty();
     }
 
+    boolean isReadable() {
+        return reason.isEmpty();
+    }
+
     boolean isFailure() {
         return signal.isRunEnd() && !equals(SUCCESS);
     }
 
     /**
      * Returns the more informative of two results in the same ping. In descending precedence: a non-zero exit code, any
-     * other failure, a start or log message, and a success.
+     * other failure, a start or log message, an unreadable result, and a success.
      */
     PingResult merge(PingResult other) {
         return other.precedence() > precedence() ? other : this;
     }
 
     private int precedence() {
-        if (isFailure()) {
-            return exitCode == 0 ? 2 : 3;
+        if (!isReadable()) {
+            return 1;
         }
-        return equals(SUCCESS) ? 0 : 1;
+        if (isFailure()) {
+            return exitCode == 0 ? 3 : 4;
+        }
+        return equals(SUCCESS) ? 0 : 2;
     }
 }

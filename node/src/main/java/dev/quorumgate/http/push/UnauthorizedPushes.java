@@ -10,7 +10,6 @@ import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import io.javalin.http.Context;
-import java.util.Map;
 import java.util.Optional;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
@@ -52,7 +51,7 @@ public record UnauthorizedPushes(PushService service) {
         if (isUpload && hasKey(path, GroupingKeyPath.PUSH_BASE)) {
             return Optional.of(Route.PUSH);
         }
-        if ((isUpload || method.equals("GET")) && hasKey(path, PingParser.BASE)) {
+        if ((isUpload || method.equals("GET")) && path.startsWith(PingPath.BASE + "/")) {
             return Optional.of(Route.PING);
         }
         return method.equals("POST")
@@ -99,9 +98,8 @@ public record UnauthorizedPushes(PushService service) {
                 case PUSH ->
                     Optional.of(GroupingKeyPath.parse(Requests.path(ctx), GroupingKeyPath.PUSH_BASE, nameRules));
                 case PING ->
-                    Optional.of(PingParser.parse(Requests.path(ctx), Map.of(), "", nameRules)
-                            .ping()
-                            .key());
+                    Optional.of(
+                            PingPath.parse(Requests.path(ctx), "", nameRules).key());
                 case WITHOUT_KEY -> Optional.empty();
             };
         } catch (RequestException malformed) {

@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Suggests the path that the client probably meant, for the second line of a 404 or 405 response. */
 final class PathHint {
     private static final String METRICS = "metrics";
     private static final Set<String> PUSH_METHODS = Set.of("PUT", "POST");
     private static final int PATH_LENGTH_MAX = 300;
+    private static final Pattern HEALTHCHECKS_ID = Pattern.compile("[\\p{XDigit}-]{36}|[\\w-]{22}");
 
     /** The last path segments of other ingestion protocols, such as remote write. */
     private static final Set<String> OTHER_PROTOCOL_SUFFIXES = Set.of("write", "push", "import");
@@ -45,6 +47,10 @@ final class PathHint {
         }
         if (components.contains("ping")) {
             return "\na ping goes to " + prefix + "/ping/job/JOB";
+        }
+        // The URLs of the hosted Healthchecks service have no /ping.
+        if (!components.isEmpty() && HEALTHCHECKS_ID.matcher(components.get(0)).matches()) {
+            return "\na Healthchecks URL goes to " + prefix + "/ping/UUID or " + prefix + "/ping/KEY/SLUG";
         }
         if (!PUSH_METHODS.contains(method)) {
             return "";

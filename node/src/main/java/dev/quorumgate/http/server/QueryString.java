@@ -45,7 +45,8 @@ public final class QueryString {
         return parameters;
     }
 
-    private static String decodeLeniently(String text) {
+    /** Decodes a name or value, or returns it unchanged if it has a malformed escape. */
+    public static String decodeLeniently(String text) {
         try {
             return URLDecoder.decode(text, StandardCharsets.UTF_8);
         } catch (IllegalArgumentException e) {

@@ -93,9 +93,8 @@ class PingTest {
 
     @ParameterizedTest
     @CsvSource({
-        "/ping/job/backup/done, neither start",
-        "/ping/job/backup/$?, neither start",
-        "/ping/job/backup/4294967296, neither start",
+        "/ping/backup/0, job name is required",
+        "/ping/, job name is required",
         "/ping/job/backup/__a/b/0, improper label name",
         "/ping/job/, job name is required"
     })

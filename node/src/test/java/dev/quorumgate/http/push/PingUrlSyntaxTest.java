@@ -8,10 +8,14 @@ import dev.quorumgate.http.TestServer;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.JobSettings;
 import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -20,8 +24,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: a ping URL counts as a success unless it unambiguously reports a failure or a start, in our syntax or that of
- * another monitoring tool.
+ * Goal: a ping URL is read in our syntax or that of another monitoring tool, and a result that cannot be read is a
+ * failure that the sender's next success clears.
  */
 class PingUrlSyntaxTest {
     private JobFixture scene;
@@ -64,7 +68,36 @@ class PingUrlSyntaxTest {
         "?rid=728b3763ea8041139fc0f49b3adf226a/-1, failed",
         "?create=1/3221225477, failed",
         "?create=1/KILL, failed",
-        "?rid=8123456/1, ok",
+        "/0?rid=8123456/1, ok",
+        "?rid=8123456/1&host=a, ok",
+        "?rid=8123456%2F1, ok",
+        "?exit_code=0&rid=8123456/1, ok",
+        "?url=http://ci/build/4711, ok",
+        "?month=2026/01, ok",
+        "?msg=copied+3/5, ok",
+        "?team=a/0, ok",
+        "?status=200, ok",
+        "?status_code=304, ok",
+        "?result=0, ok",
+        "?result=passed, ok",
+        "?s=0&m=done, ok",
+        "?status=up&msg=OK&ping=, ok",
+        "?status=up&msg=OK&ping=/1, failed",
+        "?expected_every=1d/success, ok",
+        "?expected_every=1d/cancelled, failed",
+        "?exitCode=1, failed",
+        "/0?status=aborted, ok",
+        "/0?exit_code=, ok",
+        "/fail?exit_code=, failed",
+        "?state=run&status_code=, ''",
+        "//fail, failed",
+        "//start, ''",
+        "/status/error, failed",
+        "/rc/KILL, failed",
+        "/state/CA, ok",
+        "/type/log, ok",
+        "/start/20261230, ok",
+        "/k8s/20261230, ok",
         "?state=complete&status_code=2, failed",
         "/KILL, failed",
         "/0?exit_code=1, failed",
@@ -72,6 +105,7 @@ class PingUrlSyntaxTest {
         "?schedule=0+3+*+*+*/1, failed",
         "/0?status_code=200, ok",
         "?dir=/var/log, ok",
+        "?env=prod/log, ''",
         "?status=in_progress, ''",
         "?state=run, ''",
         "?create=1, ok",
@@ -93,12 +127,12 @@ class PingUrlSyntaxTest {
         "?status=down+, failed",
         "?result=KILL, failed",
         "/0?status=KILL, failed",
-        "?create=1/down, ok",
+        "?create=1/down, failed",
         "/s/down, ok",
         "/0?state=CA, ok",
         "/0?state=running, ok",
         "/timedout, failed",
-        "/status/timedout, ok",
+        "/status/timedout, failed",
         "/level/error, ok",
         "/exit_code/0, ok",
         "/shard/1, ok",
@@ -110,66 +144,54 @@ class PingUrlSyntaxTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "/db1/fail",
-                "/db1/FAILED",
-                "/host/failed",
-                "/fail/1",
-                "/status/error",
-                "/exit_code/1",
-                "/rc/KILL"
-            })
-    void rejectsFailureWrittenAsLabelAndRecordsItsJob(String urlSuffix) throws IOException {
-        assertThat(ping(urlSuffix)).contains("/start, /fail, /log or an exit code");
-        assertThat(scene.server.refusals.entries())
-                .singleElement()
-                .matches(refused -> refused.job().equals("a"));
-        assertThat(scene.jobStates()).isEmpty();
+    @CsvSource(delimiter = '|', textBlock = """
+            ?status=aborted                    | status=aborted               | ?status=ok
+            ?result=UNSTABLE                   | result=UNSTABLE              | ?result=SUCCESS
+            ?status=completed&result=UNSTABLE  | result=UNSTABLE              | ?status=completed
+            ?exit_code=                        | exit_code=                   | ?exit_code=0
+            ?state=ILL                         | state=ILL                    | /0?state=ILL
+            ?s=20261230                        | s=20261230                   | ?s=0
+            /PartiallyFailed                   | /PartiallyFailed             | /Completed
+            /instance/a/%C3%A9chec             | /échec                       | /instance/a
+            /done                              | /done                        | /0
+            /$code                             | /$code                       | /0
+            /4294967296                        | /4294967296                  | /0
+            ?team=a/2                          | team=a/2                     | ?team=a/0
+            ?team=a/2%0D                       | team=a/2%0D                  | ?team=a/0%0D
+            ?team=a/failure?create=1           | team=a/failure               | ?team=a/success?create=1
+            ?rid=812/2                         | rid=812/2                    | ?rid=813/0
+            ?host=10.0.0.1/137                 | host=10.0.0.1/137            | ?host=10.0.0.1/0
+            ?create=1/aborted                  | create=1/aborted             | ?create=1/ok
+            /status/aborted                    | /status/aborted              | /status/ok
+            /exit_code/x                       | /exit_code/x                 | /exit_code/0
+            /fail/1                            | /fail/1                      | /
+            /db1/1                             | /db1/1                       | /db1/0
+            /host/FAILED                       | /host/FAILED                 | /host/0
+            /instance/start                    | /instance/start              | /instance/0
+            /my-label/x/1                      | my-label                     | /0
+            """)
+    void unreadableResultIsFailureUntilSendersNextSuccess(String urlSuffix, String text, String success)
+            throws IOException {
+        String[] url = (urlSuffix + "?").split("\\?", 2);
+        Ping ping = parseUrl(url[0], url[1].replaceFirst("\\?$", ""));
+        assertThat(ping.signal()).isEqualTo(Command.Signal.FAIL);
+        assertThat(ping.failureReason()).contains('"' + text + '"');
+
+        assertThat(scene.backdate("2M").get("/ping/job/a" + urlSuffix).text())
+                .startsWith("OK\nwarning: this ping counts as a failure: ");
+        assertThat(scene.jobStates()).singleElement().asString().startsWith("a failing");
+
+        assertThat(ping(success)).isEqualTo("OK");
+        assertThat(scene.jobStates()).containsExactly("a new");
     }
 
-    @ParameterizedTest
-    @CsvSource({
-        "type, log",
-        "action, start",
-        "state, 17",
-        "start, 20261230",
-        "status, 200",
-        "db1, 1",
-        "db1, timeout",
-        "fail, never",
-        "signal, TERM"
-    })
-    void keepsResultLikeLabelWithWarning(String name, String value) throws IOException {
-        assertThat(ping("/" + name + "/" + value))
-                .startsWith("OK\nwarning: ")
-                .contains("the label \"" + name + "=" + value + "\"");
-        assertThat(scene.scrapeSamples("quorumgate_last_run_exit_code"))
-                .singleElement()
-                .asString()
-                .contains(name + "=\"" + value + "\"")
-                .endsWith(" 0");
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "state=CA",
-                "state=ILL",
-                "state=17",
-                "s=web1",
-                "s=20261230",
-                "status=",
-                "status=log",
-                "status=200",
-                "status_code=304",
-                "result=1500",
-                "result=3",
-                "rc="
-            })
-    void ignoresResultLikeParameterWithWarning(String parameter) throws IOException {
-        assertThat(ping("?" + parameter)).startsWith("OK\nwarning: ").contains("the parameter \"" + parameter + "\"");
-        assertThat(scene.runTimeline("a")).isEqualTo("ok");
+    @Test
+    void failureReasonIsOneShortLineWithTheUnambiguousForm() {
+        assertThat(parse("status", "\n\u0001x".repeat(500)).failureReason())
+                .hasSizeLessThanOrEqualTo(300)
+                .hasLineCount(1)
+                .endsWith("in /0 for a success, or in /fail or the exit code");
+        assertThat(parse("status", "down").failureReason()).isEmpty();
     }
 
     @ParameterizedTest
@@ -238,13 +260,21 @@ class PingUrlSyntaxTest {
     }
 
     @Test
-    void rejectsRunitorPingWithKeyOnlyOnFailure() throws IOException {
-        assertThat(ping("/backup/0", "User-Agent: runitor/1.4")).startsWith("OK\nwarning: ");
-        assertThat(ping("/backup/1", "User-Agent: runitor/1.4")).contains("do not pass a key to runitor");
+    void runitorAlwaysEndsItsPathWithTheResult() throws IOException {
+        assertThat(ping("/backup/1")).isEqualTo("OK");
+        assertThat(ping("/backup/1", "User-Agent: runitor/1.4")).contains("counts as a failure");
     }
 
     private static Ping parse(String name, String... values) {
-        return PingParser.parse(new RequestPath("/ping/job/a"), Map.of(name, List.of(values)), "", NameRules.LEGACY)
+        return parseUrl(
+                "",
+                Stream.of(values)
+                        .map(value -> name + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8))
+                        .collect(Collectors.joining("&")));
+    }
+
+    private static Ping parseUrl(String pathSuffix, String query) {
+        return PingParser.parse(RequestPath.decode("/ping/job/a" + pathSuffix), query, "", NameRules.LEGACY)
                 .ping();
     }
 

@@ -53,6 +53,8 @@ class UnauthorizedPushesTest {
         "GET, /ping/job/etl/instance/a/1, etl",
         "POST, /ping/job/etl/nonsense, etl",
         "GET, /ping/job/, ''",
+        "GET, /ping/5f1c0de2-7a3b-4c1d-9e8f-0a1b2c3d4e5f/2, 5f1c0de2-7a3b-4c1d-9e8f-0a1b2c3d4e5f",
+        "POST, /ping/fqOOd6-F4MMNuCEnzTU01w/etl/2, etl",
         "POST, /api/v2/push, ''",
         "POST, /v1/metrics, ''",
         "POST, /api/v1/otlp/v1/metrics, ''"

@@ -1,0 +1,144 @@
+package dev.quorumgate.http.push;
+
+import com.google.common.hash.Hashing;
+import dev.quorumgate.gateway.request.RefusalReason;
+import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.http.server.RequestPath;
+import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.metrics.model.GroupingKey;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The group and the result that a ping's path names. Labels are name-value pairs, so an unpaired last segment is the
+ * result. A failure goes to the group that the same sender's success would go to, so that its next success clears it.
+ */
+record PingPath(GroupingKey key, Optional<PingResult> result) {
+    static final String BASE = "/ping";
+
+    private static final Pattern UUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}");
+    private static final Pattern PING_KEY = Pattern.compile("[\\w-]{22}");
+    private static final int PROJECT_LENGTH = 16;
+
+    /** Matches names that consist of words, unlike the random ping keys of Healthchecks. */
+    private static final Pattern WORDS = Pattern.compile(
+            "[a-z\\d]+([-_][a-z\\d]+)+|[A-Z\\d]+([-_][A-Z\\d]+)+|[a-z]*([-_]?[A-Z][a-z]{2,})+[-_]?\\d*");
+
+    /** Matches label values that are more likely a suffix, after a segment too many or too few. */
+    private static final Pattern MISPLACED_SUFFIX = Pattern.compile("(?i:start|fail|failed|failure)|KILL|TERM");
+
+    /** Matches a host name such as {@code db1} in the place of a label name. */
+    private static final Pattern HOST_NAME = Pattern.compile("[^@]*\\d");
+
+    /**
+     * Parses a path below {@link #BASE}.
+     *
+     * @throws RequestException if the path names no job, or if it has an invalid label and reports no failure
+     */
+    static PingPath parse(RequestPath path, String userAgent, NameRules nameRules) {
+        List<String> segments = toJobForm(path);
+        GroupingKey jobKey = parseKey(segments.subList(0, 2), nameRules);
+        Optional<PingResult> result = removeResult(segments, userAgent);
+        try {
+            return new PingPath(parseKey(segments, nameRules), result);
+        } catch (RequestException invalid) {
+            if (result.filter(PingResult::isFailure).isEmpty()) {
+                throw invalid.withGroup(jobKey);
+            }
+            return new PingPath(
+                    jobKey,
+                    Optional.of(PingResult.failure("the run failed, and its path is invalid: "
+                            + invalid.message().replace("\n", "; "))));
+        }
+    }
+
+    /** Returns the segments after {@link #BASE}, starting with {@code job/JOB} also for a Healthchecks URL. */
+    private static List<String> toJobForm(RequestPath path) {
+        List<String> segments =
+                new ArrayList<>(List.of(path.decoded().replaceFirst("/$", "").split("/", -1)));
+        segments.subList(0, 2).clear(); // the empty segment before the first slash, and "ping"
+        if (hasPingKeyAsJob(segments)) {
+            segments.remove(0);
+        }
+        String first = segments.isEmpty() ? "" : segments.get(0);
+        if (UUID.matcher(first).matches()) {
+            segments.add(0, GroupingKey.JOB);
+        } else if (PING_KEY.matcher(first).matches() && hasSlug(segments)) {
+            // The key is a secret at Healthchecks, and labels reach dashboards and notifications.
+            String digest =
+                    Hashing.sha256().hashString(first, StandardCharsets.UTF_8).toString();
+            segments.set(0, GroupingKey.JOB);
+            segments.addAll(2, List.of("project", digest.substring(0, PROJECT_LENGTH)));
+        } else if (segments.size() < 2 || !(first.equals(GroupingKey.JOB) || first.equals("job@base64"))) {
+            throw new RequestException(
+                    RefusalReason.MALFORMED,
+                    "job name is required\na ping goes to /ping/job/JOB, or as in Healthchecks to /ping/UUID or /ping/KEY/SLUG, where KEY has 22 characters");
+        }
+        return segments;
+    }
+
+    /** Detects a Healthchecks client whose base URL is {@code /ping/job}. Its slug would be read as a label name. */
+    private static boolean hasPingKeyAsJob(List<String> segments) {
+        return segments.size() == 4
+                && segments.get(0).equals(GroupingKey.JOB)
+                && PING_KEY.matcher(segments.get(1)).matches()
+                && !WORDS.matcher(segments.get(1)).matches()
+                && PingResult.parseHealthchecksSuffix(segments.get(3)).isPresent();
+    }
+
+    /** {@code /KEY/fail} lacks its slug, and must not be a success of the job "fail". */
+    private static boolean hasSlug(List<String> segments) {
+        return segments.size() > 2
+                || (segments.size() == 2
+                        && PingResult.parseHealthchecksSuffix(segments.get(1)).isEmpty());
+    }
+
+    /** Returns the result at the end of the path, and leaves only the grouping key in {@code segments}. */
+    private static Optional<PingResult> removeResult(List<String> segments, String userAgent) {
+        int last = segments.size() - 1;
+        if (last == 1) {
+            return Optional.empty();
+        }
+        String name = decode(segments.get(last - 1));
+        String value = decode(segments.get(last));
+        boolean isUnpaired = last % 2 == 0;
+        // A base URL that ends in a slash leaves an empty segment before the suffix.
+        if (isUnpaired || name.isEmpty()) {
+            segments.subList(isUnpaired ? last : last - 1, last + 1).clear();
+            return Optional.of(PingResult.parseSuffix(value).orElseGet(() -> PingResult.unreadable("/" + value)));
+        }
+        String text = "/" + name + "/" + value;
+        Optional<PingResult> result = switch (name) {
+            case "fail" -> Optional.of(PingResult.misplaced(text));
+            // These are also ordinary label names, as in /state/CA or /state/0.
+            case "s" -> Optional.empty();
+            case "state" ->
+                PingResult.parseParameter(name, value, text).filter(state -> state.isReadable() && !value.equals("0"));
+            default -> PingResult.parseParameter(name, value, text);
+        };
+        if (result.isPresent()) {
+            segments.subList(last - 1, last + 1).clear();
+            return result;
+        }
+        // runitor always ends its path with the result.
+        boolean precedesResult = HOST_NAME.matcher(name).matches() || userAgent.startsWith("runitor");
+        if (MISPLACED_SUFFIX.matcher(value.strip()).matches()
+                || (precedesResult && PingResult.looksLikeFailure(value))) {
+            segments.set(last, "0");
+            return Optional.of(PingResult.misplaced(text));
+        }
+        return Optional.empty();
+    }
+
+    private static String decode(String segment) {
+        String bytes = new RequestPath("/" + segment).components().get(0);
+        return new String(bytes.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
+    }
+
+    private static GroupingKey parseKey(List<String> segments, NameRules nameRules) {
+        return GroupingKeyPath.parse(new RequestPath(BASE + "/" + String.join("/", segments)), BASE, nameRules);
+    }
+}

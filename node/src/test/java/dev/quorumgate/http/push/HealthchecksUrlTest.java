@@ -1,0 +1,106 @@
+package dev.quorumgate.http.push;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.http.JobFixture;
+import dev.quorumgate.http.Reply;
+import dev.quorumgate.http.TestServer;
+import java.io.IOException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Goal: a Healthchecks client works after a change of its base URL. */
+class HealthchecksUrlTest {
+    private static final String UUID = "5f1c0de2-7a3b-4c1d-9e8f-0a1b2c3d4e5f";
+    private static final String KEY = "fqOOd6-F4MMNuCEnzTU01w";
+    private static final String OTHER_KEY = "fqOOd6-F4MMNuCEnzTU01A";
+
+    /** The start of the SHA-256 digest of {@link #KEY}. */
+    private static final String PROJECT = "2fd8201ea50697ee";
+
+    private JobFixture scene;
+    private TestServer server;
+
+    @BeforeEach
+    void start() throws IOException {
+        scene = new JobFixture(TestServer.builder());
+        server = scene.server;
+    }
+
+    @AfterEach
+    void stop() {
+        scene.close();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        UUID + ", '', " + UUID,
+        UUID + "/, '', " + UUID,
+        KEY + "/db-backup, ?create=1, db-backup",
+        "-_OOd6xF4MMNuCEnzTU01w/backup, /0, backup",
+        "job/" + KEY + "/db-backup, /0, db-backup",
+        "job/p7mhd0x2kq9vbn4wz8rt1c/backup, /0, backup"
+    })
+    void recordsStartFailureAndSuccessInOneCheck(String path, String success, String job) throws IOException {
+        scene.backdate("4M").get("/ping/" + path + "/start");
+        assertThat(scene.backdate("3M")
+                        .post("/ping/" + path + "/2", "disk full")
+                        .text())
+                .isEqualTo("OK");
+        assertThat(scene.jobStates()).containsExactly(job + " failing, exit_code: exit code 2");
+
+        scene.backdate("1M").request("HEAD", "/ping/" + path + success, "");
+        assertThat(scene.jobStates()).containsExactly(job + " new");
+        assertThat(scene.runTimeline(job)).isEqualTo("failed:60 ok");
+    }
+
+    @Test
+    void twoKeysWithOneSlugAreTwoChecksThatDoNotShowTheirKeys() throws IOException {
+        scene.backdate("3H").get("/ping/" + KEY + "/backup/fail");
+        scene.backdate("1M").get("/ping/" + OTHER_KEY + "/backup");
+
+        assertThat(scene.jobStates()).singleElement().asString().startsWith("backup failing");
+        assertThat(server.get("/metrics").text())
+                .contains("project=\"" + PROJECT + "\"")
+                .doesNotContain(KEY);
+    }
+
+    @Test
+    void accessRulesMatchSlugAndProject() throws IOException {
+        server.applyRules("access: [{user: '*', match: '{job=\"backup\", project=\"" + PROJECT + "\"}', may: push}]");
+
+        assertThat(server.get("/ping/" + KEY + "/backup").status()).isEqualTo(200);
+        assertThat(server.get("/ping/" + KEY + "/payroll").status()).isEqualTo(403);
+        assertThat(server.get("/ping/" + OTHER_KEY + "/backup").status()).isEqualTo(403);
+        assertThat(server.get("/ping/" + UUID).status()).isEqualTo(403);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"nightly-database-dumps", "NightlyDatabaseBackups", "DB_BACKUP_PROD_NIGHT01"})
+    void jobNameOfTheLengthOfAKeyKeepsItsLabel(String job) throws IOException {
+        assertThat(job).hasSameSizeAs(KEY);
+        server.get("/ping/job/" + job + "/shard/1");
+
+        assertThat(scene.jobStates()).containsExactly(job + " new");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/ping/" + KEY + ", 400",
+        "/ping/" + KEY + "/fail, 400",
+        "/ping/" + KEY + "x/backup, 400",
+        "/" + KEY + "/backup, 404",
+        "/" + UUID + ", 404"
+    })
+    void namesBothFormsIfUrlHasNeither(String path, int status) throws IOException {
+        Reply reply = server.get(path);
+
+        assertThat(reply.status()).isEqualTo(status);
+        assertThat(reply.text()).contains("/ping/UUID or /ping/KEY/SLUG");
+        assertThat(scene.jobStates()).isEmpty();
+    }
+}
