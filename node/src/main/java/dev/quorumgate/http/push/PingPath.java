@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -63,6 +64,11 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
         if (hasPingKeyAsJob(segments)) {
             segments.remove(0);
         }
+        if (segments.size() >= 2 && Set.of("job", "job@base64").contains(segments.get(0))) {
+            return segments;
+        }
+        // A script with CRLF line endings appends a carriage return to the UUID or slug of a success.
+        segments.replaceAll(String::strip);
         String first = segments.isEmpty() ? "" : segments.get(0);
         if (UUID.matcher(first).matches()) {
             segments.add(0, GroupingKey.JOB);
@@ -72,7 +78,7 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
                     Hashing.sha256().hashString(first, StandardCharsets.UTF_8).toString();
             segments.set(0, GroupingKey.JOB);
             segments.addAll(2, List.of("project", digest.substring(0, PROJECT_LENGTH)));
-        } else if (segments.size() < 2 || !(first.equals(GroupingKey.JOB) || first.equals("job@base64"))) {
+        } else {
             throw new RequestException(
                     RefusalReason.MALFORMED,
                     "job name is required\na ping goes to /ping/job/JOB, or as in Healthchecks to /ping/UUID or /ping/KEY/SLUG, where KEY has 22 characters");

@@ -49,7 +49,7 @@ final class PathHint {
             return "\na ping goes to " + prefix + "/ping/job/JOB";
         }
         // The URLs of the hosted Healthchecks service have no /ping.
-        if (!components.isEmpty() && HEALTHCHECKS_ID.matcher(components.get(0)).matches()) {
+        if (!components.contains(METRICS) && components.stream().anyMatch(HEALTHCHECKS_ID.asMatchPredicate())) {
             return "\na Healthchecks URL goes to " + prefix + "/ping/UUID or " + prefix + "/ping/KEY/SLUG";
         }
         if (!PUSH_METHODS.contains(method)) {

@@ -41,6 +41,7 @@ class HealthchecksUrlTest {
         UUID + ", '', " + UUID,
         UUID + "/, '', " + UUID,
         KEY + "/db-backup, ?create=1, db-backup",
+        KEY + "/db-backup, %0D, db-backup",
         "-_OOd6xF4MMNuCEnzTU01w/backup, /0, backup",
         "job/" + KEY + "/db-backup, /0, db-backup",
         "job/p7mhd0x2kq9vbn4wz8rt1c/backup, /0, backup"
