@@ -111,11 +111,14 @@ final class ChangingLabels {
         List<CheckRuns> recurring = merged.stream()
                 .filter(each -> each.equals(check) || !each.hasRunOnce())
                 .toList();
+        long podNames = merged.stream()
+                .flatMap(each -> each.check().key().labels().labels().stream())
+                .map(Label::value)
+                .filter(value -> value.contains("-*"))
+                .distinct()
+                .count();
         return names.stream().noneMatch(FIXED_LABELS::contains)
-                && merged.stream()
-                                .filter(each -> each.check().hasAutoMergedGroups())
-                                .count()
-                        < 2
+                && podNames < 2
                 && recurring.stream()
                         .allMatch(each -> each.policy()
                                 .scheduleKey()

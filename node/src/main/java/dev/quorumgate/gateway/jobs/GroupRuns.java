@@ -1,6 +1,5 @@
 package dev.quorumgate.gateway.jobs;
 
-import java.util.Optional;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Warning;
@@ -14,6 +13,7 @@ import dev.quorumgate.state.view.LastSuccess;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

@@ -59,8 +59,8 @@ public record Ping(
                 host,
                 settings,
                 settingsError,
-                "",
-                "",
+                scheduleError,
+                failureReason,
                 rules.checked(),
                 rules.storeLimits(),
                 client.remoteAddress());

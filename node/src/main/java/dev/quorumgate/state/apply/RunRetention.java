@@ -123,7 +123,7 @@ record RunRetention(EntryContext entry) {
      * run. If the job has no stored groups left, the same applies to the job's group tombstones that the deletion
      * selects. Only a job that may be failing keeps its runs.
      *
-     * @param selector the selector of a wipe or of an old log entry, or empty for a key list
+     * @param selector the deletion's selector, or empty for a key list
      * @param deletionId the deletion ID under which the tombstones are moved to the trash
      */
     void onBulkDeleted(Group group, Optional<GroupSelector> selector, Permissions permissions, long deletionId) {
@@ -131,7 +131,7 @@ record RunRetention(EntryContext entry) {
         String job = group.key().job();
         JobRunCounters counters = history.runCounters().forJob(job);
         boolean keepsRuns = entry.format().keepsRunsOfDeletedGroups()
-                && selector.isEmpty()
+                && !selector.equals(Optional.of(GroupSelector.ALL)) // a wipe
                 && (counters.failedAtNanos() != 0
                         || !counters.pendingRuns().isEmpty()
                         || group.runs().isFailedOrUnfinished());

@@ -35,15 +35,16 @@ class ChangingLabelsTest {
         return scene.scrapeSamples("quorumgate_job_problem");
     }
 
-    private void pushRunsWithRandomIds(String labels, int runs) throws IOException {
+    private void pushRunsWithRandomIds(String labels, int runs, int lastHoursAgo) throws IOException {
         for (int hours = runs - 1; hours >= 0; hours--) {
-            scene.backdate(hours + "H").put("/metrics/job/a" + labels + "/id/" + new UUID(hours, 7), "m 1\n");
+            scene.backdate(lastHoursAgo + hours + "H")
+                    .put("/metrics/job/a" + labels + "/id/" + new UUID(hours, 7), "m 1\n");
         }
     }
 
     @Test
     void randomIdsAlertOnlyWithScheduleAndThenOnce(@TempDir Path directory) throws IOException {
-        pushRunsWithRandomIds("/shard/x", 30);
+        pushRunsWithRandomIds("/shard/x", 30, 0);
         assertThat(scene.jobStates()).containsExactly("a ok");
         assertThat(alerts()).isEmpty();
 
@@ -67,7 +68,7 @@ class ChangingLabelsTest {
     @Test
     void oldRunsHideNeitherStoppedHostNorOtherTeam() throws IOException {
         server.applyRules(RULE.formatted(""));
-        pushRunsWithRandomIds("/team/x", RelevantGroupSelector.OVERDUE_MAX + 200);
+        pushRunsWithRandomIds("/team/x", RelevantGroupSelector.OVERDUE_MAX + 200, 10);
         scene.backdate("9H").put("/metrics/job/a/instance/db", "m 1\n");
         scene.backdate("8H").put("/metrics/job/a/instance/db", "m 1\n");
         scene.backdate("7H").put("/metrics/job/a/team/y", "m 1\n");
@@ -94,9 +95,11 @@ class ChangingLabelsTest {
         for (int hour = 0; hour < 8; hour++) {
             for (String sender : senders.split("; ", -1)) {
                 String[] parts = sender.split(" ", -1);
-                String path = parts[0].replace("SLOT", "" + (29_000_000 + 60 * hour)).replace("HOUR", "" + hour);
+                String path =
+                        parts[0].replace("SLOT", "" + (29_000_000 + 60 * hour)).replace("HOUR", "" + hour);
                 if (parts[1].charAt(hour) != '_') {
-                    scene.backdate(7 - hour + "H").get("/ping/job/a/" + path + (parts[1].charAt(hour) == '.' ? "/0" : "/1"));
+                    scene.backdate(7 - hour + "H")
+                            .get("/ping/job/a/" + path + (parts[1].charAt(hour) == '.' ? "/0" : "/1"));
                 }
             }
         }

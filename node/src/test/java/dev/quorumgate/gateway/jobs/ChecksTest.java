@@ -388,4 +388,35 @@ class ChecksTest {
         scene.backdate("1M").post("/ping/job/a/1?rid=one", "killed");
         assertThat(job().failure().orElseThrow().output()).isEqualTo("killed");
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "expect_every=1d, expected_every",
+        "expected_every=1day, 1day",
+        "schedule=0+3+*+*+*&timezone=Berlin, Berlin"
+    })
+    void invalidScheduleFailsCheckUntilOneIsStated(String setting, String reason) throws IOException {
+        scene.backdate("3M").get("/ping/job/a/start?" + setting);
+        ping("2M", "/0?grace=1h");
+        assertThat(alerts())
+                .singleElement()
+                .asString()
+                .contains("cause=\"schedule\"", reason)
+                .doesNotContain("info");
+
+        server.applyRules("rules: [{match: '{}', expected_every: 1d}]");
+        assertThat(alerts()).isEmpty();
+
+        server.applyRules("rules: []");
+        ping("1M", "/0?expected_every=never");
+        server.get("/ping/job/a/0?" + setting);
+        assertThat(alerts()).isEmpty();
+    }
+
+    @Test
+    void unreadableResultIsReasonOfFailure() throws IOException {
+        server.get("/ping/job/a?status=aborted");
+
+        assertThat(job().failure().orElseThrow().reason()).contains("status=aborted", "/fail");
+    }
 }

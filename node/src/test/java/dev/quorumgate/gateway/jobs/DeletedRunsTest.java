@@ -32,11 +32,13 @@ class DeletedRunsTest {
     }
 
     private void retire() throws IOException {
-        assertThat(server.request("POST", "/api/v2/jobs/retire?job=a", "").status()).isEqualTo(200);
+        assertThat(server.request("POST", "/api/v2/jobs/retire?job=a", "").status())
+                .isEqualTo(200);
     }
 
     private void undo() throws IOException {
-        assertThat(server.request("POST", "/api/v2/trash/restore?search=a", "").status()).isEqualTo(200);
+        assertThat(server.request("POST", "/api/v2/trash/restore?search=a", "").status())
+                .isEqualTo(200);
     }
 
     @ParameterizedTest
@@ -49,7 +51,8 @@ class DeletedRunsTest {
 
         assertThat(server.log.latestView().byKey().size()).isOne();
         assertThat(scene.jobStates()).contains(FAILING);
-        assertThat(scene.getJson("jobs?job=a").at("/jobs/0/checks/0/state").asText()).isEqualTo("failing");
+        assertThat(scene.getJson("jobs?job=a").at("/jobs/0/checks/0/state").asText())
+                .isEqualTo("failing");
         assertThat(scene.scrapeSamples("quorumgate_job_problem")).hasSize(1);
 
         retire();

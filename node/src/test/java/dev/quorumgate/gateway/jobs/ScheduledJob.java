@@ -2,8 +2,8 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
-import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.gateway.schedule.DueTime;
+import dev.quorumgate.http.push.TestPings;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedMetric;
@@ -14,8 +14,6 @@ import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.StoreLimits;
-import dev.quorumgate.state.runs.Run;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,6 +35,8 @@ import java.util.stream.Stream;
 final class ScheduledJob {
     static final String JOB = "etl";
 
+    private static final String START = "/start?QUERY";
+    private static final String SUCCESS = "/0?QUERY";
     private static final long HOUR = 3600;
     private static final long DAY = 24 * HOUR;
     private static final Map<Long, String> CRON = Map.of(120L, "*/2 * * * *", HOUR, "0 * * * *", DAY, "0 0 * * *");
@@ -100,7 +100,7 @@ final class ScheduledJob {
 
     private final TestReplica replica = new TestReplica();
     private final List<Event> events = new ArrayList<>();
-    private final Map<String, List<String>> parameters = new TreeMap<>();
+    private final Map<String, String> parameters = new TreeMap<>();
     private final Map<String, Object> choices = new TreeMap<>();
     private final Random random;
     private final Fate fate;
@@ -110,6 +110,7 @@ final class ScheduledJob {
     private final Declaration declaration;
     private final Cleanup cleanup;
     private final Neighbor neighbor;
+    private final String failure;
     private final boolean usesCron;
     private final boolean hasPods;
     private final boolean hasRunIds;
@@ -149,6 +150,15 @@ final class ScheduledJob {
                 : choose("good runs", 0, 1, 8);
         hadWeekendHang = isDailyAndTimed && goodRuns == 8 && choose("weekend hang", true, false);
         hasLateStart = sendsStart() && duration == 10 && goodRuns == 8 && choose("late start", true, false);
+        failure = choose(
+                "failure",
+                "/1?QUERY",
+                "/fail?QUERY",
+                "/PartiallyFailed?QUERY",
+                "?status=aborted&QUERY",
+                "?result=UNSTABLE&QUERY",
+                "?exit_code=&QUERY",
+                "?QUERY&team=a/2");
         declareSettings();
     }
 
@@ -166,9 +176,9 @@ final class ScheduledJob {
         }
         String runLabels = hasPods ? "pod" : "";
         if (declaration == Declaration.PING) {
-            settings.forEach((name, value) -> parameters.put(name, List.of(value)));
+            settings.forEach(parameters::put);
             if (hasRunLabels) {
-                parameters.put("run_labels", List.of(runLabels));
+                parameters.put("run_labels", runLabels);
             }
             String[] mistake = choose(
                             "extra parameter",
@@ -177,7 +187,7 @@ final class ScheduledJob {
                             "cron=daily",
                             usesCron ? "expected_every=none" : "timezone=Europe/Berlin")
                     .split("=", 2);
-            parameters.put(mistake[0], List.of(mistake[1]));
+            parameters.put(mistake[0], mistake[1]);
         } else {
             settings.forEach((name, value) -> rule.add(name + ": '" + value + "'"));
             if (hasRunLabels) {
@@ -265,12 +275,12 @@ final class ScheduledJob {
     private void scheduleRun(int run) {
         for (long time = startOf(run); hasShortSibling && time < startOf(run + 1); time += HOUR / 2) {
             GroupingKey sibling = TestPushes.key(JOB, "task", "short");
-            at(time, () -> ping(sibling, Command.Signal.START, -1));
-            at(time + 1, () -> ping(sibling, Command.Signal.EXIT, -1));
+            at(time, () -> ping(sibling, START, -1));
+            at(time + 1, () -> ping(sibling, SUCCESS, -1));
         }
         if (neighbor != Neighbor.NONE) {
             GroupingKey healthy = TestPushes.key(JOB, "task", neighbor.name(1));
-            at(startOf(run) + duration + 20, () -> report(healthy, -1, /* succeeds= */ true));
+            at(startOf(run) + 30, () -> report(healthy, -1, /* succeeds= */ true));
         }
         boolean isBroken = run >= goodRuns && fate != Fate.HEALTHY;
         boolean isWeekendHang = hadWeekendHang && run == 2;
@@ -287,10 +297,13 @@ final class ScheduledJob {
             at(start, () -> replica.run(new Command.Delete(keyOf(run - 1))));
         }
         if (sendsStart()) {
-            at(hasLateStart && run == 6 ? end + 1 : start, () -> ping(key, Command.Signal.START, run));
+            at(hasLateStart && run == 6 ? end + 1 : start, () -> ping(key, START, run));
         }
         if (reports == Reports.BOTH_PINGS_AND_EARLY_PUSH) {
             at(start + 1, () -> push(key, 1));
+            // Until the first ping of its run arrives, the push is a run of its own.
+            at(start + 1, () -> successes += hasLateStart && run == 6 ? 1 : 0);
+            at(end, () -> successes -= hasLateStart && run == 6 ? 1 : 0);
         }
         if (!isBroken || fate == Fate.FAILS) {
             at(end, () -> finishRun(key, run, succeeds));
@@ -308,7 +321,7 @@ final class ScheduledJob {
             push(key, succeeds ? 1 : 0);
         }
         if (reports != Reports.PUSH) {
-            ping(key, succeeds ? Command.Signal.EXIT : Command.Signal.FAIL, run);
+            ping(key, succeeds ? SUCCESS : failure, run);
         }
     }
 
@@ -342,25 +355,23 @@ final class ScheduledJob {
                 TestPushes.family("ok", MetricType.GAUGE, new PushedMetric(List.of(), value, Optional.empty(), true))));
     }
 
-    /** Sends a ping. A negative run number stands for a run of the sibling check, which has no run ID. */
-    private void ping(GroupingKey key, Command.Signal signal, int run) {
-        JobSettingsParser.Result parsed = JobSettingsParser.parse(parameters);
+    /**
+     * Sends a ping. A negative run number stands for a run of another check, which has no run ID.
+     *
+     * @param result the text that reports the result, with {@code QUERY} in place of the other parameters
+     */
+    private void ping(GroupingKey key, String result, int run) {
         boolean hasRunId = hasRunIds && run >= 0;
+        StringBuilder query = new StringBuilder(hasRunId ? "rid=run-" + run : "");
+        parameters.forEach(
+                (name, value) -> query.append('&').append(name).append('=').append(value.replace(' ', '+')));
+        StringBuilder url = new StringBuilder("/ping/job/" + JOB);
+        key.labels().stream()
+                .filter(label -> !label.name().equals(GroupingKey.JOB))
+                .forEach(label ->
+                        url.append('/').append(label.name()).append('/').append(label.value()));
         for (int attempt = 0; attempt < (retriesPings && hasRunId ? 2 : 1); attempt++) {
-            replica.run(new Command.Ping(
-                    key,
-                    signal,
-                    0,
-                    hasRunId ? Run.hashRunId("run-" + run) : 0,
-                    "",
-                    "",
-                    parsed.settings(),
-                    parsed.error(),
-                    "",
-                    "",
-                    true,
-                    StoreLimits.UNLIMITED,
-                    "test"));
+            replica.run(TestPings.parse(url + result.replace("QUERY", query)));
         }
     }
 

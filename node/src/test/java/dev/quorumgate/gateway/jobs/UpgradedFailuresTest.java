@@ -22,7 +22,10 @@ class UpgradedFailuresTest {
     private List<JobAlert> alerts() {
         replica.applyEntry(List.of());
         replica.restart();
-        return JobProblems.of(replica.view(), Instant.ofEpochSecond(0, replica.view().position().timeNanos())).alerts();
+        return JobProblems.of(
+                        replica.view(),
+                        Instant.ofEpochSecond(0, replica.view().position().timeNanos()))
+                .alerts();
     }
 
     @Test

@@ -52,7 +52,8 @@ class HungProcessTest {
         assertThat(evaluated.failure().map(FailureCause::cause).stream())
                 .allMatch(cause -> cause == FailureCause.Cause.UNFINISHED);
 
-        job.export("id=two host.name=db", job.advanceClock(3600), job.advanceClock(5), counter("rows", CUMULATIVE, 2000));
+        job.export(
+                "id=two host.name=db", job.advanceClock(3600), job.advanceClock(5), counter("rows", CUMULATIVE, 2000));
         assertThat(job.evaluateJob().state()).isEqualTo(Job.State.OK);
     }
 }

@@ -96,7 +96,19 @@ class CommandCodecTest {
         JobSettings settings =
                 JobSettingsParser.parse(Map.of("run_labels", List.of(names))).settings();
         Ping ping = new Ping(
-                TestPushes.key("a"), Signal.EXIT, 0, 0, "", "db-1", settings, "", "no such zone", "unreadable result", true, StoreLimits.UNLIMITED, "test");
+                TestPushes.key("a"),
+                Signal.EXIT,
+                0,
+                0,
+                "",
+                "db-1",
+                settings,
+                "",
+                "no such zone",
+                "unreadable result",
+                true,
+                StoreLimits.UNLIMITED,
+                "test");
 
         Batch decoded =
                 CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(ping)))));
