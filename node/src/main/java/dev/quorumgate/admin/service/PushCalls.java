@@ -21,6 +21,8 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.GroupBackupState;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.storage.codec.GroupBackupStateCodec;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /** Handles the push RPC for operators, with the same validation and messages as the HTTP API. */
@@ -74,7 +76,11 @@ final class PushCalls {
                             : service.settings().nameRules());
         } catch (RequestException malformed) {
             boolean isImport = request.hasPushedAtNanos();
-            throw request.getDryRun() || isImport ? malformed : service.recordRefusal(client, malformed);
+            Map<String, String> labels = new HashMap<>();
+            request.getLabelsList().forEach(label -> labels.put(label.getName(), label.getValue()));
+            throw request.getDryRun() || isImport
+                    ? malformed
+                    : service.recordRefusal(client, malformed.withGroup(labels));
         }
     }
 

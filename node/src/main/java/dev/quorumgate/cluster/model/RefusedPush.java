@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param node the name of the rejecting node
  * @param source the client's address
  * @param request the HTTP method and path
- * @param key the grouping key, or empty if it is invalid or very long
+ * @param key the grouping key, which may have invalid label names, or empty if the job is unknown
+ * @param isKeyPartial true if the key may lack labels, because the path is malformed or the key is very long
  * @param reason the error sent to the client, which includes the offending line of a malformed text body
  * @param count the number of pushes to the group that were rejected with this status
  */
@@ -23,6 +24,7 @@ public record RefusedPush(
         String source,
         String request,
         Optional<GroupingKey> key,
+        boolean isKeyPartial,
         int status,
         String reason,
         long count) {
@@ -33,7 +35,15 @@ public record RefusedPush(
     public RefusedPush {
         request = Utf16.truncate(request, REQUEST_LENGTH_MAX);
         reason = Utf16.truncate(reason, REASON_LENGTH_MAX);
-        key = key.filter(each -> each.encoded().length <= KEY_BYTES_MAX);
+        if (key.isPresent() && key.get().encoded().length > KEY_BYTES_MAX) {
+            key = Optional.of(GroupingKey.ofJob(key.get().job())).filter(job -> job.encoded().length <= KEY_BYTES_MAX);
+            isKeyPartial = true;
+        }
+    }
+
+    /** Returns whether the key identifies the group. Otherwise, only the request does. */
+    public boolean hasCompleteKey() {
+        return key.isPresent() && !isKeyPartial;
     }
 
     /** Returns the grouping key with the given labels, or empty if the labels are invalid. */
@@ -64,7 +74,7 @@ public record RefusedPush(
     }
 
     public RefusedPush withCount(long total) {
-        return new RefusedPush(time, node, source, request, key, status, reason, total);
+        return new RefusedPush(time, node, source, request, key, isKeyPartial, status, reason, total);
     }
 
     static RefusedPush fromProto(dev.quorumgate.proto.admin.RefusedPush message) {
@@ -74,6 +84,7 @@ public record RefusedPush(
                 message.getSource(),
                 message.getRequest(),
                 toGroupingKey(message.getLabelsMap()),
+                message.getLabelsPartial(),
                 message.getStatus(),
                 message.getReason(),
                 message.getCount());
@@ -86,6 +97,7 @@ public record RefusedPush(
                 .setSource(source)
                 .setRequest(request)
                 .putAllLabels(key.isPresent() ? key.get().asMap() : Map.of())
+                .setLabelsPartial(isKeyPartial)
                 .setStatus(status)
                 .setReason(reason)
                 .setCount(count)

@@ -65,6 +65,7 @@ public final class PushMonitor {
                 client.remoteAddress(),
                 client.request().method() + " " + client.request().path(),
                 refusal.groupingKey(),
+                refusal.isKeyPartial(),
                 refusal.status(),
                 refusal.explanation(),
                 1);

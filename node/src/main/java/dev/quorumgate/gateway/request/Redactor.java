@@ -7,6 +7,7 @@ import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.select.GroupSelector;
 import java.util.Optional;
 
 /**
@@ -64,21 +65,26 @@ public record Redactor(Permissions permissions) {
 
     /** Redacts an entry of the refused push list, or returns empty if the client may not scrape its group. */
     public Optional<RefusedPush> redact(RefusedPush push) {
-        if (!push.key()
-                .map(key -> permissions.isAllowed(Permission.SCRAPE, key))
-                .orElseGet(this::canReadAllGroups)) {
+        Permissions certain = push.isKeyPartial() ? permissions.with(Redactor::matchesPartialKey) : permissions;
+        if (!push.key().map(key -> certain.isAllowed(Permission.SCRAPE, key)).orElseGet(this::canReadAllGroups)) {
             return Optional.empty();
         }
-        boolean hasDetails = push.key().map(permissions::canReadDetails).orElseGet(permissions::canReadAllDetails);
+        boolean hasDetails = push.key().map(certain::canReadDetails).orElseGet(permissions::canReadAllDetails);
         return Optional.of(new RefusedPush(
                 push.time(),
                 push.node(),
                 hasDetails ? push.source() : "",
                 push.request(),
                 push.key(),
+                push.isKeyPartial(),
                 push.status(),
                 redactReason(push, hasDetails),
                 push.count()));
+    }
+
+    /** A missing label may have any value, so {@code team!="b"} must not match a key that lacks {@code team}. */
+    private static boolean matchesPartialKey(GroupSelector selector, GroupingKey key) {
+        return selector.matchers().stream().allMatch(matcher -> key.hasLabel(matcher.name())) && selector.matches(key);
     }
 
     private String redactReason(RefusedPush push, boolean hasDetails) {

@@ -60,7 +60,9 @@ final class RejectionText {
             Map.entry("must not have timestamps", "pushed metrics must not have timestamps"),
             Map.entry("this push contains it twice", "the push contains a series twice"),
             Map.entry("(--limit.label", "the push exceeds a limit on labels"),
-            Map.entry(" not stored: ", "the export has invalid points"));
+            Map.entry(" not stored: ", "the export has invalid points"),
+            Map.entry("improper label name ", "a grouping label has an invalid name"),
+            Map.entry(" label string ", "the path has an empty or unpaired component"));
 
     private RejectionText() {}
 

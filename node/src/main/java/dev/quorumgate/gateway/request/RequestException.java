@@ -23,6 +23,7 @@ public final class RequestException extends RuntimeException {
     private final RefusalReason reason;
     private final String explanation;
     private final transient Optional<GroupingKey> key;
+    private final boolean isKeyPartial;
     private final transient SortedMap<String, Object> details;
 
     /**
@@ -36,7 +37,7 @@ public final class RequestException extends RuntimeException {
 
     /** Creates a rejection caused by a failure to append to the Raft log. */
     RequestException(RefusalReason reason, String message, @Nullable Throwable cause) {
-        this(reason, message, message, cause, Optional.empty(), Collections.emptySortedMap());
+        this(reason, message, message, cause, Optional.empty(), false, Collections.emptySortedMap());
     }
 
     private RequestException(
@@ -45,11 +46,13 @@ public final class RequestException extends RuntimeException {
             String explanation,
             @Nullable Throwable cause,
             Optional<GroupingKey> key,
+            boolean isKeyPartial,
             SortedMap<String, Object> details) {
         super(message, cause, false, false);
         this.reason = reason;
         this.explanation = explanation;
         this.key = key;
+        this.isKeyPartial = isKeyPartial;
         this.details = details;
     }
 
@@ -74,6 +77,7 @@ public final class RequestException extends RuntimeException {
                 explanation,
                 null,
                 Optional.empty(),
+                false,
                 Collections.emptySortedMap());
     }
 
@@ -97,7 +101,7 @@ public final class RequestException extends RuntimeException {
     public RequestException withDetail(String name, Object value) {
         SortedMap<String, Object> newDetails = new TreeMap<>(details);
         newDetails.put(name, value);
-        return new RequestException(reason, message(), explanation, getCause(), key, newDetails);
+        return new RequestException(reason, message(), explanation, getCause(), key, isKeyPartial, newDetails);
     }
 
     /** Returns a copy with the message that the sender may see. */
@@ -108,13 +112,22 @@ public final class RequestException extends RuntimeException {
                 redactor.redactResponse(explanation),
                 getCause(),
                 key,
+                isKeyPartial,
                 details);
     }
 
     /** Returns a copy that identifies the affected group. */
     public RequestException withGroup(GroupingKey group) {
-        return new RequestException(reason, message(), explanation, getCause(), Optional.of(group), details)
-                .withDetail(GROUP_DETAIL, group.asMap());
+        return withIntendedGroup(group, false).withDetail(GROUP_DETAIL, group.asMap());
+    }
+
+    /**
+     * Returns a copy that is listed under a group, although the request may not name a valid one.
+     *
+     * @param isPartial true if the client may have meant a group with more labels
+     */
+    public RequestException withIntendedGroup(GroupingKey group, boolean isPartial) {
+        return new RequestException(reason, message(), explanation, getCause(), Optional.of(group), isPartial, details);
     }
 
     /** Returns a copy that identifies the affected group by its grouping labels, which may be invalid. */
@@ -125,9 +138,13 @@ public final class RequestException extends RuntimeException {
                 .withDetail(GROUP_DETAIL, labels);
     }
 
-    /** Returns the affected group's key, or empty if the request names no valid group. */
+    /** Returns the affected group's key, or empty if the request names no job. */
     public Optional<GroupingKey> groupingKey() {
         return key;
+    }
+
+    public boolean isKeyPartial() {
+        return isKeyPartial;
     }
 
     public RefusalReason reason() {

@@ -121,6 +121,7 @@ public final class RefusalLog {
     private static boolean isSameRefusal(RefusedPush earlier, RefusedPush later) {
         return earlier.status() == later.status()
                 && earlier.key().equals(later.key())
-                && (later.key().isPresent() || earlier.request().equals(later.request()));
+                && ((earlier.hasCompleteKey() && later.hasCompleteKey())
+                        || earlier.request().equals(later.request()));
     }
 }

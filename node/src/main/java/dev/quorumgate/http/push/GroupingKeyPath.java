@@ -67,6 +67,21 @@ public final class GroupingKeyPath {
      * @throws RequestException if the path is malformed, with the Pushgateway's error message
      */
     public static GroupingKey parse(RequestPath path, String base, NameRules nameRules) {
+        GroupingKeyPath keyPath = split(path, base, nameRules);
+        try {
+            return keyPath.toGroupingKey();
+        } catch (RequestException malformed) {
+            throw keyPath.withIntendedGroup(malformed);
+        }
+    }
+
+    /** Adds the readable labels of a path to its rejection, so that the job's owners find it among the refused pushes. */
+    static RequestException withIntendedGroup(
+            RequestException refusal, RequestPath path, String base, NameRules nameRules) {
+        return split(path, base, nameRules).withIntendedGroup(refusal);
+    }
+
+    private static GroupingKeyPath split(RequestPath path, String base, NameRules nameRules) {
         // An encoded slash belongs to its value, unless the client has encoded the whole path.
         boolean hasLiteralSlashes =
                 path.decoded().startsWith(base + JOB_PATH) || path.decoded().startsWith(base + BASE64_JOB_PATH);
@@ -78,11 +93,40 @@ public final class GroupingKeyPath {
         boolean endsInSlash =
                 pairs.size() % 2 != 0 && pairs.get(pairs.size() - 1).isEmpty();
         return new GroupingKeyPath(
-                        components.get(1),
-                        components.get(0).endsWith(BASE64_SUFFIX),
-                        endsInSlash ? pairs.subList(0, pairs.size() - 1) : pairs,
-                        nameRules)
-                .toGroupingKey();
+                components.get(1),
+                components.get(0).endsWith(BASE64_SUFFIX),
+                endsInSlash ? pairs.subList(0, pairs.size() - 1) : pairs,
+                nameRules);
+    }
+
+    private RequestException withIntendedGroup(RequestException refusal) {
+        Optional<String> job = tryDecodeValue(jobComponent, isJobBase64).filter(name -> !name.isEmpty());
+        if (job.isEmpty()) {
+            return refusal;
+        }
+        Map<String, String> labels = new TreeMap<>();
+        boolean isPartial = pairs.size() % 2 != 0;
+        for (int i = 0; i + 1 < pairs.size(); i += 2) {
+            boolean isBase64 = pairs.get(i).endsWith(BASE64_SUFFIX);
+            String rawName = pairs.get(i).substring(0, pairs.get(i).length() - (isBase64 ? BASE64_SUFFIX.length() : 0));
+            Optional<String> name = parseLabelName(rawName).or(() -> tryDecodeUtf8(rawName));
+            Optional<String> value = tryDecodeValue(pairs.get(i + 1), isBase64);
+            if (rawName.isEmpty() || name.isEmpty() || value.isEmpty()) {
+                isPartial = true;
+            } else {
+                labels.put(name.get(), value.get());
+            }
+        }
+        labels.put(GroupingKey.JOB, job.get());
+        return refusal.withIntendedGroup(GroupingKey.of(labels), isPartial);
+    }
+
+    private static Optional<String> tryDecodeValue(String component, boolean isBase64) {
+        try {
+            return tryDecodeUtf8(isBase64 ? decodeBase64Component(component, UnaryOperator.identity()) : component);
+        } catch (RequestException invalidBase64) {
+            return Optional.empty();
+        }
     }
 
     private GroupingKey toGroupingKey() {

@@ -75,8 +75,9 @@ public final class PushHandler {
         if (key.labels().contains(OTLP_SUFFIX_LABEL)
                 && OtlpResponse.encodingOf(ctx).isPresent()) {
             throw new RequestException(
-                    RefusalReason.MALFORMED,
-                    "this is a path for pushes; OTEL_EXPORTER_OTLP_ENDPOINT must be the gateway's base URL, and OTEL_SERVICE_NAME sets the job");
+                            RefusalReason.MALFORMED,
+                            "this is a path for pushes; OTEL_EXPORTER_OTLP_ENDPOINT must be the gateway's base URL, and OTEL_SERVICE_NAME sets the job")
+                    .withGroup(key);
         }
         return key;
     }

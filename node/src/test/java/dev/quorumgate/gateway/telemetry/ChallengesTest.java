@@ -117,6 +117,7 @@ class ChallengesTest {
                 host + ":" + id,
                 "PUT",
                 RefusedPush.toGroupingKey(Map.of("job", "job" + id)),
+                false,
                 401,
                 "",
                 1);

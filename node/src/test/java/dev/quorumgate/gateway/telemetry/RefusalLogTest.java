@@ -57,6 +57,7 @@ class RefusalLogTest {
                 "host:1",
                 "PUT " + job,
                 RefusedPush.toGroupingKey(Map.of("job", job, "instance", "i" + instance)),
+                false,
                 status,
                 job,
                 1));

@@ -293,8 +293,8 @@ class ConfidentialityTest {
                 .contains("HIDDEN_POINT");
         for (Map<String, String> labels : List.of(Map.of("job", "otter-ping"), Map.<String, String>of())) {
             Optional<GroupingKey> key = RefusedPush.toGroupingKey(labels);
-            server.refusals.add(
-                    new RefusedPush(Instant.now(), "n1", address, "PUT /metrics", key, 401, "wrong password", 1));
+            server.refusals.add(new RefusedPush(
+                    Instant.now(), "n1", address, "PUT /metrics", key, false, 401, "wrong password", 1));
         }
     }
 

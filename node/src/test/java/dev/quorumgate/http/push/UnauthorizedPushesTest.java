@@ -48,7 +48,7 @@ class UnauthorizedPushesTest {
     @CsvSource({
         "PUT, /metrics/job/etl/instance/a, etl",
         "POST, /metrics/job@base64/ZXRs, etl",
-        "POST, /metrics/job/etl/odd, ''",
+        "POST, /metrics/job/etl/odd, etl",
         "PUT, /metrics/job/, ''",
         "GET, /ping/job/etl/instance/a/1, etl",
         "POST, /ping/job/etl/nonsense, etl",

@@ -1,7 +1,6 @@
 package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.cluster.model.RefusedPush;
-import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
 import java.util.List;
@@ -26,6 +25,7 @@ public record RefusedPushesPage(String search, List<RefusedPush> rows, Paging pa
     /** Returns a row ID that stays the same while a client repeats the same refused push. */
     public static String rowId(RefusedPush push) {
         return push.node() + "-" + push.status() + "-"
-                + Long.toHexString(push.key().map(GroupingKey::hash64).orElse(Hash64.of(push.request())));
+                + Long.toHexString(
+                        push.hasCompleteKey() ? push.key().orElseThrow().hash64() : Hash64.of(push.request()));
     }
 }
