@@ -75,12 +75,6 @@ public final class GroupingKeyPath {
         }
     }
 
-    /** Adds the readable labels of a path to its rejection, so that the job's owners find it among the refused pushes. */
-    static RequestException withIntendedGroup(
-            RequestException refusal, RequestPath path, String base, NameRules nameRules) {
-        return split(path, base, nameRules).withIntendedGroup(refusal);
-    }
-
     private static GroupingKeyPath split(RequestPath path, String base, NameRules nameRules) {
         // An encoded slash belongs to its value, unless the client has encoded the whole path.
         boolean hasLiteralSlashes =
@@ -99,6 +93,7 @@ public final class GroupingKeyPath {
                 nameRules);
     }
 
+    /** Adds the readable labels of a path to its rejection, so that the job's owners find it among the refused pushes. */
     private RequestException withIntendedGroup(RequestException refusal) {
         Optional<String> job = tryDecodeValue(jobComponent, isJobBase64).filter(name -> !name.isEmpty());
         if (job.isEmpty()) {

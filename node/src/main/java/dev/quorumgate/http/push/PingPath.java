@@ -47,7 +47,7 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
             return new PingPath(parseKey(segments, nameRules), result);
         } catch (RequestException invalid) {
             if (result.filter(PingResult::isFailure).isEmpty()) {
-                throw invalid.withGroup(jobKey);
+                throw invalid;
             }
             return new PingPath(
                     jobKey,

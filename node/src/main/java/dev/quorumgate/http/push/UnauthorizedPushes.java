@@ -88,22 +88,22 @@ public record UnauthorizedPushes(PushService service) {
 
     private RequestException toRefusal(Context ctx, Route route, String reason) {
         RequestException refusal = new RequestException(RefusalReason.UNAUTHORIZED, reason);
-        return findKey(ctx, route).map(refusal::withGroup).orElse(refusal);
+        try {
+            return findKey(ctx, route).map(refusal::withGroup).orElse(refusal);
+        } catch (RequestException malformed) {
+            return malformed
+                    .groupingKey()
+                    .map(key -> refusal.withIntendedGroup(key, malformed.isKeyPartial()))
+                    .orElse(refusal);
+        }
     }
 
     private Optional<GroupingKey> findKey(Context ctx, Route route) {
         NameRules nameRules = service.settings().nameRules();
-        try {
-            return switch (route) {
-                case PUSH ->
-                    Optional.of(GroupingKeyPath.parse(Requests.path(ctx), GroupingKeyPath.PUSH_BASE, nameRules));
-                case PING ->
-                    Optional.of(
-                            PingPath.parse(Requests.path(ctx), "", nameRules).key());
-                case WITHOUT_KEY -> Optional.empty();
-            };
-        } catch (RequestException malformed) {
-            return malformed.groupingKey();
-        }
+        return switch (route) {
+            case PUSH -> Optional.of(GroupingKeyPath.parse(Requests.path(ctx), GroupingKeyPath.PUSH_BASE, nameRules));
+            case PING -> Optional.of(PingPath.parse(Requests.path(ctx), "", nameRules).key());
+            case WITHOUT_KEY -> Optional.empty();
+        };
     }
 }
