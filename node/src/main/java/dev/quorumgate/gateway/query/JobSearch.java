@@ -7,6 +7,9 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.runs.PingHistory;
+import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.Selection;
@@ -19,15 +22,20 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Finds the jobs with a group that matches a search, whether the group is stored, expired, deleted, rejected or only
- * expected. As in alerts, a group also has its rule's {@code labels}.
+ * expected. As in alerts, a group also has its rule's {@code labels}. The hosts of its stored runs count as values of
+ * the label {@code host}.
  */
 public final class JobSearch {
+    private static final String HOST = "host";
+
     private final Rules rules;
     private final Selection selection;
     private final WordMatcher words;
+    private final boolean selectsHost;
 
     /** The names of the matching jobs. A list needs less memory than a set, and there may be as many jobs as groups. */
     private final List<String> matchingJobs = new ArrayList<>();
@@ -36,6 +44,8 @@ public final class JobSearch {
         this.rules = rules;
         this.selection = new Selection(search.selector(), Selection.STEPS_MAX);
         this.words = new WordMatcher(search.words());
+        this.selectsHost = search.selector().matchers().stream()
+                .anyMatch(matcher -> matcher.name().equals(HOST));
     }
 
     /** Returns a predicate that accepts the names of the jobs that match the search. */
@@ -107,8 +117,43 @@ public final class JobSearch {
         List<Label> labels = new ArrayList<>(rules.findSetting(group.key(), Rule::labels, SelectorMatcher.DIRECT)
                 .orElse(List.of()));
         labels.addAll(group.key().labels());
-        if (selection.isSelected(labels) && words.matches(group, labels)) {
-            matchingJobs.add(job);
+        List<Label> hosts = findHosts(group.runs());
+        if (isSelected(labels, hosts)) {
+            labels.addAll(hosts);
+            if (words.matches(group, labels)) {
+                matchingJobs.add(job);
+            }
         }
+    }
+
+    private boolean isSelected(List<Label> labels, List<Label> hosts) throws SelectorTooExpensiveException {
+        if (!selectsHost || hosts.isEmpty()) {
+            return selection.isSelected(labels);
+        }
+        for (Label host : hosts) {
+            if (selection.isSelected(
+                    Stream.concat(labels.stream(), Stream.of(host)).toList())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static List<Label> findHosts(RunHistory runs) {
+        if (runs.isEmpty()) {
+            return List.of();
+        }
+        return Stream.concat(
+                        Stream.of(
+                                        runs.pings().finishedRuns(),
+                                        runs.pushes(),
+                                        runs.processes().runs())
+                                .flatMap(List::stream)
+                                .map(Run::host),
+                        runs.pings().openStarts().stream().map(PingHistory.Start::host))
+                .filter(host -> !host.isEmpty())
+                .distinct()
+                .map(host -> new Label(HOST, host))
+                .toList();
     }
 }

@@ -105,14 +105,20 @@ public record SearchQuery(GroupSelector selector, List<String> words) {
                                         > 1));
     }
 
-    /** Returns the refused pushes whose grouping keys match this search. */
+    /**
+     * Returns the refused pushes that match this search. Words also match what a list shows beside the grouping key:
+     * the client's address, the node, and the request if the key is incomplete.
+     */
     public List<RefusedPush> filterRefusedPushes(List<RefusedPush> pushes) throws SelectorTooExpensiveException {
         Selection selection = new Selection(selector, Selection.STEPS_MAX);
         WordMatcher matcher = new WordMatcher(words);
         List<RefusedPush> matches = new ArrayList<>();
         for (RefusedPush push : pushes) {
-            GroupingKey key = push.key().orElse(null);
-            if (key == null ? isEmpty() : selection.isSelected(key) && matcher.matches(key)) {
+            List<Label> labels = push.key().map(GroupingKey::labels).orElse(List.of());
+            List<String> texts =
+                    new ArrayList<>(List.of(push.source(), push.node(), push.hasCompleteKey() ? "" : push.request()));
+            labels.forEach(label -> texts.add(label.value()));
+            if (selection.isSelected(labels) && matcher.matches(texts)) {
                 matches.add(push);
             }
         }

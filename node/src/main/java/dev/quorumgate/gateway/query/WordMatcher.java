@@ -1,6 +1,5 @@
 package dev.quorumgate.gateway.query;
 
-import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.state.view.Group;
@@ -35,8 +34,8 @@ final class WordMatcher {
         return true;
     }
 
-    boolean matches(GroupingKey key) {
-        return words.stream().allMatch(word -> occursIn(word, key.labels()));
+    boolean matches(List<String> texts) {
+        return words.stream().allMatch(word -> texts.stream().anyMatch(text -> occursIn(word, text)));
     }
 
     private static boolean occursIn(String word, List<Label> labels) {
