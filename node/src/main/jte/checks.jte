@@ -34,7 +34,7 @@
 </td>
 @template.runcells(frame = frame, strip = row.timeline(), lastRunNanos = check.lastRunNanos(), next = row.nextRun())
 @if(hasSeveral)
-<td class="end">@if(frame.canDelete(check.lastGroup()))<button type="button" class="quiet danger" data-script hidden data-retire="${row.retireUrl()}" aria-label="Retire ${row.title()}">Retire…</button>@endif</td>
+<td class="end">@if(row.hasDataToRetire() && frame.canDelete(check.lastGroup()))<button type="button" class="quiet danger" data-script hidden data-retire="${row.retireUrl()}" aria-label="Retire ${row.title()}">Retire…</button>@endif</td>
 @endif
 </tr>
 @endfor

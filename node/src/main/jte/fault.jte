@@ -4,4 +4,4 @@
 @param PageLayout frame
 @param GroupRow.Failure failure
 <p class="failure"><strong>${failure.title()}</strong> @template.time(frame = frame, time = failure.time())@if(!failure.source().isEmpty()) from <span class="mono">${failure.source()}</span>@endif</p>
-<pre class="reason">${DisplayFormat.truncate(failure.reason(), 300)}</pre>
+@template.reason(text = DisplayFormat.truncate(failure.reason(), 300))

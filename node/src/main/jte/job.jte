@@ -13,6 +13,8 @@
 <a href="${Links.buildUrl("refused", "q", Links.jobSearchTerm(job.name()))}">Refused pushes</a>
 @if(page.canRetire())
 <button type="button" class="danger" data-script hidden data-retire="${page.retireUrl()}">Retire this job…</button>
+@elseif(page.isOnlyInRules())
+<span class="muted">To stop monitoring, remove its <a href="rules">rule</a>.</span>
 @endif
 </p>
 </div>
@@ -21,7 +23,7 @@
 <div class="notice verdict ${(page.selectedCheck().isPresent() ? check.state() : job.state()).lowerCaseName()}" data-key="verdict">
 <p>@if(page.hasMultipleChecks() && (page.selectedCheck().isPresent() || page.primaryCheck().get().hasProblem()))<strong>${page.primaryCheck().get().title()}:</strong> @endif${page.selectedCheck().isPresent() ? check.explanation() : job.explanation()} <a href="docs?page=docs/reference/job-states.md">About states</a></p>
 @if(check.failure().isPresent())
-<p>@template.cause(frame = frame, fault = check.failure().get(), known = check.checkKey().labels())</p>
+<div data-key="cause">@template.cause(frame = frame, fault = check.failure().get(), known = check.checkKey().labels(), isComplete = true)</div>
 @if(!check.failure().get().output().isEmpty())
 @template.output(text = check.failure().get().output())
 @endif

@@ -1,12 +1,13 @@
 @import dev.quorumgate.http.pages.view.DisplayFormat
 @import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.GroupView
+@import dev.quorumgate.http.pages.view.Links
 @param PageLayout frame
 @param GroupView group
 !{var mayDelete = group.row().links().path().isPresent() && frame.canDelete(group.row().key());}
 <section id="opened" class="opened" data-path="${mayDelete ? group.row().links().path().get() : null}">
 @if(group.lastFailure().isPresent())
-<div class="notice ${group.row().failure().isPresent() ? "error" : "past"}"><strong>${group.row().failure().map(failure -> failure.isRefusal() ? "The last push was rejected" : failure.title()).orElse("An earlier push was rejected")}</strong> @template.time(frame = frame, time = group.lastFailure().get().time())@if(!group.lastFailure().get().source().isEmpty()), from <span class="mono">${group.lastFailure().get().source()}</span>@endif${group.row().failure().isPresent() ? "" : "; the latest one succeeded"}<pre class="reason">${group.lastFailure().get().reason()}</pre>@if(!group.lastFailure().get().output().isEmpty())<pre class="reason">${group.lastFailure().get().output()}</pre>@endif</div>
+<div class="notice ${group.row().failure().isPresent() ? "error" : "past"}"><strong>${group.row().failure().map(failure -> failure.isRefusal() ? "The last push was rejected" : failure.title()).orElse("An earlier push was rejected")}</strong> @template.time(frame = frame, time = group.lastFailure().get().time())@if(!group.lastFailure().get().source().isEmpty()), from <span class="mono">${group.lastFailure().get().source()}</span>@endif${group.row().failure().isPresent() ? "" : "; the latest one succeeded"}@template.reason(text = group.lastFailure().get().reason())@if(!group.lastFailure().get().output().isEmpty())<pre class="reason">${group.lastFailure().get().output()}</pre>@endif</div>
 @endif
 @if(group.missedRun().isPresent())
 <div class="notice warning"><strong>This group is overdue.</strong> A run was expected @template.time(frame = frame, time = group.missedRun().get()).</div>
@@ -72,7 +73,7 @@
 @template.copyable(base = frame.baseUrl(), text = frame.curlCommandPrefix() + " -m 10 --data-binary @metrics.txt " + frame.baseUrl() + "/metrics" + group.row().links().path().get(), what = "the command that pushes to the group")
 <p>Report the end of a run, with its exit code:</p>
 @template.copyable(base = frame.baseUrl(), text = frame.buildPingCommand(group.row().links().path().get(), ""), what = "the command that reports a run")
-<p>Delete the group:</p>
+<p>Delete the group's metrics. To clear a failed run or stop monitoring, <a href="${Links.jobUrl(group.row().key().job())}">retire the check</a> instead.</p>
 @template.copyable(base = frame.baseUrl(), text = frame.curlCommandPrefix() + " -X DELETE " + frame.baseUrl() + "/metrics" + group.row().links().path().get(), what = "the command that deletes the group")
 @template.credentials(frame = frame)
 @else

@@ -17,6 +17,7 @@ export function showToast(...parts) {
  * `question` returns the current texts, and in `count` a number that the user must type, if any.
  */
 export function confirmed(question, act) {
+  if (document.querySelector("dialog[open]")) return;
   const dialog = document.createElement("dialog");
   dialog.dataset.own = "";
   dialog.setAttribute("aria-labelledby", "ask-title");
@@ -41,6 +42,12 @@ export function confirmed(question, act) {
     input.oninput();
     (count === undefined ? part('[value="no"]') : input).focus();
   };
+  // The dialog may open under the pointer, between the two clicks of a double click.
+  dialog.addEventListener("click", (event) => {
+    if (event.detail <= 1) return;
+    event.preventDefault();
+    event.stopPropagation();
+  }, true);
   part('[value="no"]').onclick = () => dialog.close();
   part("form").onsubmit = async (event) => {
     event.preventDefault();

@@ -1,5 +1,9 @@
-/** Updates `old` to match `made` with as few changes as possible. Open rows, the focus, selections and typed text are kept. */
-export function morph(old, made) {
+/**
+ * Updates `old` to match `made` with as few changes as possible. Open rows, the focus, selections and typed text are kept.
+ * `intercept` gets each pair of elements first, and returns true if it has done the update itself.
+ */
+export function morph(old, made, intercept = () => false) {
+  if (intercept(old, made)) return;
   for (const { name } of [...old.attributes]) {
     if (!made.hasAttribute(name) && !isOurs(old, name)) old.removeAttribute(name);
   }
@@ -16,7 +20,7 @@ export function morph(old, made) {
     } else {
       if (same === next) next = next.nextSibling;
       else old.insertBefore(same, next);
-      if (child.nodeType === Node.ELEMENT_NODE) morph(same, child);
+      if (child.nodeType === Node.ELEMENT_NODE) morph(same, child, intercept);
       else if (same.nodeValue !== child.nodeValue) same.nodeValue = child.nodeValue;
     }
   }

@@ -47,7 +47,7 @@ let pointed = null;
 let pending = null;
 
 const rowInUse = () => (pointed?.isConnected ? pointed : main.querySelector(`${ROW}:has(:focus-visible)`));
-const rowsOf = (page) => new Map([...page.querySelectorAll(`${ROW}[data-key]`)].map((row) => [row.dataset.key, row]));
+const rowsOf = (part) => new Map([...part.querySelectorAll(`${ROW}[data-key]`)].map((row) => [row.dataset.key, row]));
 
 function release() {
   if (!pending || rowInUse() || !unreachable.hidden) return;
@@ -63,20 +63,32 @@ for (const type of ["pointerover", "pointerout"]) {
 }
 document.addEventListener("focusin", release);
 
-/** Applies a page from the server. With an anchor, rows get new contents, but none comes, goes or changes its place. */
+/** Updates the contents of a list's rows, if updating the list would add, remove or move one. Returns whether it would. */
+function updateInPlace(list, made) {
+  const [shown, coming] = [rowsOf(list), rowsOf(made)];
+  if (String([...shown.keys()]) === String([...coming.keys()])) return false;
+  for (const [key, row] of shown) {
+    if (coming.has(key)) morph(row, coming.get(key));
+    else row.classList.add("gone"); // its state is no longer known
+  }
+  return true;
+}
+
+/** Applies a page from the server. In the list that contains the anchor, no row comes, goes or changes its place. */
 function show(made, anchor = null) {
   const top = anchor?.getBoundingClientRect().top;
-  const [shown, coming] = [rowsOf(document), rowsOf(made)];
-  pending = anchor && String([...shown.keys()]) !== String([...coming.keys()]) ? made : null;
-  held.hidden = !pending;
+  const shown = rowsOf(document);
   document.title = made.title;
   for (const part of ["#health", "#notices", ".bar nav", ".standing .node"]) morph(document.querySelector(part), made.querySelector(part));
-  if (pending) {
-    for (const [key, row] of shown) if (coming.has(key)) morph(row, coming.get(key));
-  } else {
-    morph(main, made.getElementById("main"));
-    for (const [key, row] of rowsOf(document)) row.classList.toggle("new", shown.size > 0 && !shown.has(key));
-  }
+  for (const row of shown.values()) row.classList.remove("gone");
+  pending = null;
+  morph(main, made.getElementById("main"), (old, coming) => {
+    const isHeld = old === anchor?.parentElement && updateInPlace(old, coming);
+    if (isHeld) pending = made;
+    return isHeld;
+  });
+  held.hidden = !pending;
+  for (const [key, row] of rowsOf(document)) row.classList.toggle("new", shown.size > 0 && !shown.has(key));
   placeOpened();
   prepare(document);
   if (anchor?.isConnected) scrollBy(0, anchor.getBoundingClientRect().top - top);
@@ -100,6 +112,7 @@ async function refresh(isWanted = false) {
       show(answer.page, wanted ? null : rowInUse());
       wanted = false;
     }
+    release(); // an update can take the focus from a row without any event
     await refreshOpened(Boolean(answer));
     return true;
   } catch (failure) {
@@ -336,11 +349,16 @@ const undo = ({ deleted, not_restorable: lost = 0 }, counted = groups) => [
 ];
 const searchIn = (address) => new URL(at(address)).searchParams.get("search");
 
+const RUNS_REMAIN = "Deleting does not clear a failed run or stop monitoring. For that, use Retire on the job page.";
+
+// Some dialogs wait for a dry run. Only the user's latest request may open one.
+let dryRuns = 0;
+
 function deleteOne(button) {
   const row = button.closest("tr.group, .title");
   const address = `api/v2/groups${button.dataset.delete}`;
   const subject = shownText(row.querySelector(".labels"));
-  const text = "Its metrics disappear from the next scrape. The group is recreated if the job pushes again.";
+  const text = `Its metrics disappear from the next scrape. The group is recreated if the job pushes again. ${RUNS_REMAIN}`;
   confirmed(() => ({ action: "Delete this group", subject, text }), async () => {
     const result = await change("DELETE", address, "deleted");
     close(row.dataset.key);
@@ -354,7 +372,7 @@ function deleteAll(button) {
   const question = () => ({
     action: `Delete ${groups(count)}`,
     subject: searchIn(address) || "All groups of this gateway",
-    text: "All groups that match are deleted at once. If the number of matches has changed in the meantime, nothing is deleted.",
+    text: `All groups that match are deleted at once. If the number of matches has changed in the meantime, nothing is deleted. ${RUNS_REMAIN}`,
     count,
   });
   confirmed(question, async () => {
@@ -374,10 +392,15 @@ async function retire(button) {
   const what = parameters.has("check") ? "check" : "job";
   const subject = parameters.get("check") ?? parameters.get("job");
   const text = "Its groups, runs and settings move to the trash, and its alerts resolve. It reappears if it reports another run, and remains listed if a rule expects it.";
-  // One check can stand for many groups. If the dry run fails, the real request shows why.
-  const { matching = 0, warnings: foreseen = [] } = await fetch(at(`${address}&dry_run=true`), { method: "POST", signal: AbortSignal.timeout(CHANGE_PATIENCE_MS) })
-    .then((answer) => answer.json())
-    .catch(() => ({}));
+  // One check can stand for many groups. If the dry run gets no answer, the real request shows why.
+  const mine = ++dryRuns;
+  const answer = await fetch(at(`${address}&dry_run=true`), { method: "POST", signal: AbortSignal.timeout(CHANGE_PATIENCE_MS) }).catch(() => null);
+  const { matching = 0, warnings: foreseen = [], detail } = (await answer?.json().catch(() => null)) ?? {};
+  if (mine !== dryRuns) return;
+  if (detail && answer.status < 500) {
+    showToast(`Not retired: ${detail}`);
+    return refresh(true);
+  }
   const question = { action: `Retire this ${what}`, subject, text: [matching ? `It has ${groups(matching)}.` : "", text, ...foreseen].join(" ") };
   confirmed(() => question, async () => {
     const result = await change("POST", address, "retired");
@@ -416,7 +439,9 @@ function deleteOneSeries(button) {
 async function deleteMatchingSeries(form) {
   const subject = form.elements.match.value;
   const address = seriesAddress(form, subject);
+  const mine = ++dryRuns;
   let { matching: count } = await change("DELETE", `${address}&dry_run=true`, "deleted");
+  if (mine !== dryRuns) return;
   if (count === 0) return showToast("No series of this group match.");
   const text = `${SERIES_RETURN} If the number of matches has changed in the meantime, nothing is deleted.`;
   confirmed(() => ({ action: `Delete ${series(count)}`, subject, text, count }), () =>
@@ -494,6 +519,7 @@ document.addEventListener("click", (event) => {
   if (!button) return;
   const row = button.closest("tr.group");
   if (button.hasAttribute("data-open")) opened.has(row.dataset.key) ? close(row.dataset.key) : open(row.dataset.key);
+  else if (event.detail > 1) return; // by the second click of a double click, another row may be under the pointer
   else if (button.hasAttribute("data-delete")) deleteOne(button);
   else if (button.hasAttribute("data-delete-all")) deleteAll(button);
   else if (button.hasAttribute("data-delete-metric")) deleteMetric(button);

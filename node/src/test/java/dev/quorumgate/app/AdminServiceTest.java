@@ -271,6 +271,26 @@ class AdminServiceTest {
     }
 
     @Test
+    void listsPushWithInvalidLabelNameUnderItsJob() {
+        assertThatThrownBy(() -> push(List.of(label("job", "misnamed"), label("my-label", "x")), "m 1\n", false))
+                .hasMessageContaining("improper label name");
+
+        await().untilAsserted(() -> assertThat(runCli("job refused --job misnamed"))
+                .last()
+                .asString()
+                .contains("my-label"));
+    }
+
+    @Test
+    void showsWholeReasonForOneJob() {
+        push(List.of(label("job", "dashed")), "my-metric 3\n", false);
+
+        assertThat(runCli("job list --job dashed"))
+                .anyMatch(line -> line.endsWith("my-metric 3"))
+                .anyMatch(line -> line.endsWith(" ^"));
+    }
+
+    @Test
     void topReturnsOnlyLargestJobsAndGroups() {
         push(List.of(label("job", "small")), "m 1\n", false);
         push(List.of(label("job", "large")), "m{n=\"1\"} 1\nm{n=\"2\"} 1\nm{n=\"3\"} 1\n", false);

@@ -67,6 +67,41 @@ class BrowserTest {
         assertThat(browser.consoleMessages()).isEmpty();
     }
 
+    @Test
+    void failureShowsUnderPointerAndOnPhoneAndRetiringAsksOnce(TestRun run) throws Exception {
+        Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
+        gateway.get("/ping/job/backup/instance/a/0?expected_every=1d");
+        gateway.get("/ping/job/backup/instance/b/0?expected_every=1d");
+        Browser browser = Browser.open(run);
+        browser.navigateTo(gateway.url() + "/job?name=backup");
+        browser.awaitScriptReady();
+        String lastCheck = browser.text("tr.check:last-child .who");
+
+        browser.hover("tr.check:first-child .who");
+        gateway.get("/ping/job/backup/" + lastCheck.replace('=', '/') + "/3?host=" + "long-host-name.".repeat(6));
+        browser.runScript("document.dispatchEvent(new Event('visibilitychange'))"); // refreshes at once
+        browser.awaitText("tr.check:has(.failing) .why", "exit code 3");
+        assertThat(browser.text("h1")).contains("failing");
+        assertThat(browser.text(".verdict")).contains("exit code 3");
+        assertThat(browser.text(".history")).contains("exit code 3");
+
+        browser.doubleClick(".actions [data-retire]");
+        browser.awaitCount("dialog[open]", 1);
+        browser.press(Keys.ESCAPE);
+        browser.awaitCount("dialog", 0);
+        browser.runScript("for (const button of document.querySelectorAll('[data-retire]')) button.click()");
+        browser.awaitText("dialog h2", "Retire this check?");
+        assertThat(browser.count("dialog")).isEqualTo(1);
+
+        browser.emulatePhone(700);
+        browser.navigateTo(gateway.url() + "/");
+        assertThat(browser.runScript("""
+                const [cell, reason] = ['.why', '.why .bad'].map(each => document.querySelector(each).getBoundingClientRect());
+                return reason.right <= cell.right && reason.bottom <= cell.bottom && cell.right <= innerWidth
+                """)).isEqualTo(true);
+        assertThat(browser.consoleMessages()).isEmpty();
+    }
+
     @Tag("long")
     @Test
     void rendersEveryMetricType(TestRun run) throws Exception {

@@ -144,7 +144,7 @@ class JobPagesTest {
                 .isEqualTo(0L);
         assertThat(browser.runScript(details + "cell.innerText"))
                 .asString()
-                .startsWith("instance=db-17.example.org: exit code 3");
+                .startsWith("exit code 3 · instance=db-17.example.org");
         browser.click("thead .who a");
         browser.awaitText("tr.job:first-child", "archive-");
     }

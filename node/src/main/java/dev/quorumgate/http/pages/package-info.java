@@ -12,10 +12,11 @@
  *       with {@code If-None-Match} every five seconds (two on the cluster page), and patches the changes. It skips
  *       elements that are open, focused, selected or being edited. There is thus only one rendering path, and the URL
  *       always matches the content.
- *   <li><b>Rows are not reordered</b> while a row is hovered or focused. Their contents still update, and a note says
- *       that the order is outdated.
+ *   <li><b>Rows are not reordered</b> in a list while one of its rows is hovered or focused. Their contents and the
+ *       rest of the page still update, and a note says that the order is outdated.
  *   <li><b>Search scans the stored labels</b> without an index, so it works on a full heap. Job search also matches the
- *       {@code labels} set by rules. Group search does not, because it also selects groups for deletion.
+ *       {@code labels} set by rules and the hosts of runs. Group search does not, because it also selects groups for
+ *       deletion.
  *   <li><b>The runs table</b> lists stored run results. Missed runs and successful pushes leave no result, so their
  *       rows come from the bar chart of the last 20 runs.
  *   <li><b>Copied curl commands</b> include {@code -K /etc/quorumgate.curl} if the page request was authenticated.

@@ -69,18 +69,18 @@ class JobPageTest {
     }
 
     @Test
-    void flagsInactiveAndFlakyChecksAndShowsTotalCount() throws IOException {
+    void flagsFlakyChecksAndShowsTotalCount() throws IOException {
         scene.backdate("9H").applyRules("rules: [{match: '{}', expected_every: 1h}]");
         for (int i = 7; i >= 0; i--) {
             scene.backdate(i + "H").get("/ping/job/a/instance/flaky/" + i % 2);
             server.get("/ping/job/a/instance/" + (i > 4 ? "silent" : "good") + "/0");
         }
-        assertThat(fetchJobPage("a")).contains(">silent</span>", ">flaky</span>", "rules#rule-1", "by default");
+        assertThat(fetchJobPage("a")).contains(">flaky</span>", "rules#rule-1", "by default");
 
         for (int i = 0; i < 100; i++) {
             server.get("/ping/job/a/instance/web-" + i + "/0");
         }
-        assertThat(fetchJobPage("a")).contains("103 checks", "1–50 of 103", ">silent</span>");
+        assertThat(fetchJobPage("a")).contains("103 checks", "1–50 of 103");
     }
 
     @Test
@@ -145,6 +145,113 @@ class JobPageTest {
         assertThat(searchJobs("data&state=failing")).containsExactly("refused");
         assertThat(server.get("/?q=data").text()).contains("./?q=data&amp;state=ok", "href=\"groups?q=data\"");
         assertThat(server.get("/?q=nobody").text()).contains("No jobs match");
+    }
+
+    @Test
+    void searchFindsHostsOfRuns() throws IOException {
+        server.get("/ping/job/failed/1?host=Agent-7");
+        server.get("/ping/job/moved/0?host=Agent-7");
+        server.get("/ping/job/moved/0?host=agent-8");
+        server.get("/ping/job/running/start?host=Agent-7");
+        server.get("/ping/job/labeled/host/Agent-7/0?host=other");
+        server.get("/ping/job/elsewhere/1?host=agent-9");
+        server.get("/ping/job/secret/1?host=Agent-7");
+        server.applyRules("access: [{user: '*', match: '{job!=\"secret\"}', may: scrape}]");
+
+        for (String search : List.of("agent-7", "host=Agent-7", "host=~.*-7")) {
+            assertThat(searchJobs(urlEncode(search)))
+                    .containsExactlyInAnyOrder("failed", "moved", "running", "labeled");
+        }
+        assertThat(searchJobs("agent-7+job=moved")).containsExactly("moved");
+        assertThat(scene.getJson("groups?search=agent-9").get("groups"))
+                .as("a deletion would select")
+                .isEmpty();
+    }
+
+    @Test
+    void showsRejectionWithItsLinesAndCaret() throws IOException {
+        server.grantAdminToEveryone();
+        server.put("/metrics/job/a", "m 1\n");
+        server.put("/metrics/job/a", "my-metric 3 <b>\n");
+        String excerpt = "line 1, column 3: my-metric 3 &lt;b&gt;\n" + " ".repeat(20) + "^";
+        String pattern = "class=\"excerpt\"[^>]*>([^<]*)";
+
+        assertThat(findMatches(pattern, fetchJobPage("a")))
+                .as("in the verdict and the runs")
+                .containsExactly(excerpt, excerpt);
+        for (String path : List.of("/refused", "/groups", "/group?job=a")) {
+            assertThat(findMatches(pattern, server.get(path).text())).as(path).containsExactly(excerpt);
+        }
+        assertThat(server.get("/").text()).contains("my-metric 3").doesNotContain("^");
+    }
+
+    @Test
+    void offersToRetireOnlyWhatIsStored() throws IOException {
+        server.applyRules("""
+                rules:
+                  - {match: '{job="awaited"}', expected_every: 1d}
+                  - {match: '{job="mixed",env="awaited"}', expected_every: 1d}
+                """);
+        server.get("/ping/job/mixed/env/stored/0");
+        server.get("/ping/job/deleted/1?expected_every=1d");
+        server.delete("/metrics/job/deleted");
+        server.put("/metrics/job/rejected", "m x\n");
+
+        assertThat(fetchJobPage("awaited")).contains("remove its").doesNotContain("data-retire");
+        assertThat(fetchJobPage("mixed"))
+                .contains("env=awaited", "Retire env=stored")
+                .doesNotContain("Retire env=awaited");
+        for (String job : List.of("mixed", "deleted", "rejected")) {
+            assertThat(fetchJobPage(job)).contains("Retire this job").doesNotContain("remove its");
+        }
+    }
+
+    /** The last column lists the grants that see the rejection, by their position in the test. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /metrics/job/report/my-label/x               | 0 2
+            /metrics/job@base64/cmVwb3J0/__x/1           | 0 2
+            /metrics/job/report/my-label/x/team/a        | 0 1 2
+            /metrics/job/report/my-label/x/team/b        | 0
+            /metrics/job/report/team/a/instance          | 0 1 2
+            /metrics/job/report/daily/team/b             | 0
+            /metrics/job/report//team/b/                 | 0
+            /metrics/job/report/team@base64/!            | 0
+            /metrics/job/report/team/%FF                 | 0
+            /metrics/job/report/team/b/x/LONG            | 0
+            /ping/job/report/team/a/my-label/x/0         | 0 1 2
+            /ping/job/report/team/b/my-label/x/0         | 0
+            """)
+    void listsInvalidPathUnderItsJobForItsTeamOnly(String path, String expectedGrants) throws IOException {
+        assertThat(server.post(path.replace("LONG", "x".repeat(1000)), "m x\n").status())
+                .isEqualTo(400);
+        List<String> grants = List.of("{job=~\"rep.*\"}", "{team=\"a\"}", "{team!=\"b\"}", "{job=\"other\"}");
+        List<String> seeing = new ArrayList<>();
+
+        for (String grant : grants) {
+            server.applyRules("access: [{user: '*', match: '" + grant + "', may: scrape}]");
+            boolean isListed = server.get("/refused?q=job%3Dreport").text().contains(">400<");
+            assertThat(scene.getJson("refused-pushes?job=report").get("refused_pushes"))
+                    .hasSize(isListed ? 1 : 0);
+            assertThat(server.get("/refused").text().contains(">400<")).isEqualTo(isListed);
+            if (isListed) {
+                seeing.add(Integer.toString(grants.indexOf(grant)));
+            }
+        }
+
+        assertThat(String.join(" ", seeing)).isEqualTo(expectedGrants);
+    }
+
+    @Test
+    void searchFindsRefusedPushesByWhatTheirRowsShow() throws IOException {
+        server.put("/metrics/job/a/unpaired", "m 1\n");
+
+        assertThat(server.get("/refused?q=unpaired").text()).contains("the path has an empty or unpaired component");
+        assertThat(server.get("/refused?q=127.0.0.1").text())
+                .as("a hidden address")
+                .contains("No refused pushes match");
+        server.grantAdminToEveryone();
+        assertThat(server.get("/refused?q=127.0.0.1").text()).contains("odd number of components");
     }
 
     @Test

@@ -162,6 +162,12 @@ public final class Browser {
         });
     }
 
+    public void doubleClick(String selector) {
+        new Actions(driver)
+                .doubleClick(driver.findElement(By.cssSelector(selector)))
+                .perform();
+    }
+
     /** Appends text to the content of an element. */
     public void type(String selector, CharSequence... keys) {
         driver.findElement(By.cssSelector(selector)).sendKeys(keys);

@@ -17,7 +17,8 @@ import picocli.CommandLine.Option;
         description = {
             "Delete the matching groups. If more than one group matches, --yes or --expect is required;"
                     + " without either, the groups are listed, and the exit code is 6. 'group restore' undoes a deletion,"
-                    + " unless it happened while pushes were rejected for lack of disk space or memory."
+                    + " unless it happened while pushes were rejected for lack of disk space or memory.",
+            "This removes metrics, not runs. To clear a failed run or stop monitoring a job, use 'job retire'."
         })
 public final class GroupDeleteCommand extends DeletionCommand {
     @Option(

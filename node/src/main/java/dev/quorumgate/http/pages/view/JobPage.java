@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  * @param primaryCheck the selected check, or otherwise the check that determines the job's state. It may be on another
  *     page of the table
  * @param selectedCheck the check whose runs and settings the user selected, or empty to show the whole job
- * @param canRetire true if the user may delete all of the job's groups that are visible to the user
+ * @param isOnlyInRules true if a rule expects the job, but nothing of it is stored
+ * @param canRetire true if something of the job is stored, and the user may delete all of it that is visible
  */
 public record JobPage(
         JobRow row,
@@ -36,6 +37,7 @@ public record JobPage(
         List<Label> commonLabels,
         Optional<CheckRow> primaryCheck,
         Optional<CheckRow> selectedCheck,
+        boolean isOnlyInRules,
         boolean canRetire) {
     /** Matches a short container ID, which Docker uses as the container's host name. */
     private static final Pattern SHORT_CONTAINER_ID = Pattern.compile("(?!\\d+$)[0-9a-f]{12}");
@@ -45,7 +47,11 @@ public record JobPage(
 
     /** A row of the checks table on the job page. */
     public record CheckRow(
-            Job.CheckState check, JobRow.NextRun nextRun, List<Label> commonLabels, NameRules nameRules) {
+            Job.CheckState check,
+            JobRow.NextRun nextRun,
+            List<Label> commonLabels,
+            NameRules nameRules,
+            boolean hasDataToRetire) {
         /** Returns the ID that identifies the check in URLs and in the API. */
         public String id() {
             return Label.format(check.checkKey().labels());
@@ -167,7 +173,8 @@ public record JobPage(
                         each,
                         JobRow.NextRun.of(each.expectation(), each.state(), each.runningSince(), data.now()),
                         commonLabels,
-                        nameRules))
+                        nameRules,
+                        hasDataToRetire(each, data)))
                 .toList();
         List<CheckRow> pageRows = checkRows.stream()
                 .filter(each -> paging.slice(checkKeys).contains(each.check.checkKey()))
@@ -177,6 +184,8 @@ public record JobPage(
                 .findFirst();
         Optional<CheckRow> primaryCheck = selectedCheck.or(
                 () -> checkRows.stream().min(Comparator.comparing(each -> each.check.state() != job.state())));
+        boolean isOnlyInRules = checkRows.stream().noneMatch(CheckRow::hasDataToRetire)
+                && data.evaluator().findKeysToRetire(name, Optional.empty()).isEmpty();
         return Optional.of(new JobPage(
                 JobRow.of(job, data),
                 pageRows,
@@ -184,7 +193,19 @@ public record JobPage(
                 commonLabels,
                 primaryCheck,
                 selectedCheck,
-                canDeleteAllGroups(job, data, layout)));
+                isOnlyInRules,
+                !isOnlyInRules && canDeleteAllGroups(job, data, layout)));
+    }
+
+    /** Returns false if only a rule expects the check. The lookups spare most checks a scan of the whole job. */
+    private static boolean hasDataToRetire(Job.CheckState check, PageData data) {
+        GroupingKey key = check.lastGroup();
+        return data.stateView().byKey().get(key) != null
+                || data.stateView().history().tombstones().byKey().get(key) != null
+                || data.stateView().history().refusedGroups().byKey().get(key) != null
+                || !data.evaluator()
+                        .findKeysToRetire(key.job(), Optional.of(check.checkKey()))
+                        .isEmpty();
     }
 
     private static List<Label> findCommonLabels(List<GroupingKey> checkKeys) {
