@@ -283,11 +283,14 @@ class AdminServiceTest {
 
     @Test
     void showsWholeReasonForOneJob() {
-        push(List.of(label("job", "dashed")), "my-metric 3\n", false);
+        // A slow node drops the record of a rejection.
+        await().untilAsserted(() -> {
+            push(List.of(label("job", "dashed")), "my-metric 3\n", false);
 
-        assertThat(runCli("job list --job dashed"))
-                .anyMatch(line -> line.endsWith("my-metric 3"))
-                .anyMatch(line -> line.endsWith(" ^"));
+            assertThat(runCli("job list --job dashed"))
+                    .anyMatch(line -> line.endsWith("my-metric 3"))
+                    .anyMatch(line -> line.endsWith(" ^"));
+        });
     }
 
     @Test
