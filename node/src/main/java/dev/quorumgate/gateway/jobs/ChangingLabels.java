@@ -54,7 +54,9 @@ final class ChangingLabels {
                 ? differingLabels(checks.get(0), checks.get(1))
                 : withRunLabelsOf(
                         checks.get(0),
-                        values.keySet().stream().filter(name -> values.get(name).size() == most));
+                        values.entrySet().stream()
+                                .filter(label -> label.getValue().size() == most)
+                                .map(Map.Entry::getKey));
     }
 
     /** Returns the run labels that would merge a failing or overdue check with its successors, or an empty list. */

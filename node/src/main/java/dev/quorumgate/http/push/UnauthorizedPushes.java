@@ -102,7 +102,8 @@ public record UnauthorizedPushes(PushService service) {
         NameRules nameRules = service.settings().nameRules();
         return switch (route) {
             case PUSH -> Optional.of(GroupingKeyPath.parse(Requests.path(ctx), GroupingKeyPath.PUSH_BASE, nameRules));
-            case PING -> Optional.of(PingPath.parse(Requests.path(ctx), "", nameRules).key());
+            case PING ->
+                Optional.of(PingPath.parse(Requests.path(ctx), "", nameRules).key());
             case WITHOUT_KEY -> Optional.empty();
         };
     }
