@@ -583,6 +583,80 @@ tests:
           - {labels: 'ALERTS{alertname="QuorumgateJobFailing", alertstate="firing", severity="warning", job="quorumgate-nodes", pushed_job="etl"}', value: 1}
           - {labels: 'ALERTS{alertname="QuorumgateJobOverdue", alertstate="firing", severity="warning", job="quorumgate-nodes", pushed_job="mail"}', value: 1}
       - {expr: ALERTS, eval_time: 25m, exp_samples: []}
+  - name: job alerts outlast an outage, a start without Raft and a loss of quorum, and then report recoveries
+    interval: 1m
+    input_series:
+      - {series: 'up{job="quorumgate-nodes", instance="host1:9091"}', values: '1x9 0x9 1x30'}
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x9 stale _x9 1x30'}
+      - {series: 'quorumgate_web_info{job="quorumgate-nodes", instance="n1", url="http://host1:9091"}', values: '1x9 stale _x9 1x30'}
+      - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n1"}', values: '1x9 stale _x14 0x9 1x15'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x9 stale _x14 0x9 1x15'}
+      - {series: 'quorumgate_raft_applied_index{job="quorumgate-nodes", instance="n1"}', values: '9x9 stale _x14 5x9 9x15'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n1", pushed_job="dump", cause="exit_code", pushed_instance="db-1", team="pay", problem_id="1"}', values: '1x9 stale _x25 1x14'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n1", pushed_job="mail", cause="overdue", schedule_origin="learned", severity="info"}', values: '-400x9 stale _x25 -400x14'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n1", pushed_job="fixed-before", cause="exit_code"}', values: '1x8 stale'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n1", pushed_job="fixed-meanwhile", cause="overdue"}', values: '-400x9 stale'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n1", pushed_job="fixed-long-ago", cause="exit_code"}', values: '_x25 1x9 stale'}
+    promql_expr_test:
+      # All fire from minute 1. The node leads again at minute 35, and has applied its log at minute 36.
+      - expr: sum by (pushed_job) (count_over_time(ALERTS{alertname=~"QuorumgateJob.*", alertstate="firing"}[1h]))
+        eval_time: 50m
+        exp_samples:
+          - {labels: '{pushed_job="dump"}', value: 50}
+          - {labels: '{pushed_job="mail"}', value: 50}
+          - {labels: '{pushed_job="fixed-before"}', value: 37}
+          - {labels: '{pushed_job="fixed-meanwhile"}', value: 37}
+      - expr: ALERTS{pushed_job=~"dump|mail"}
+        eval_time: 18m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="QuorumgateJobFailing", alertstate="firing", severity="warning", job="quorumgate-nodes", pushed_job="dump", instance="db-1", team="pay", problem_id="1"}', value: 1}
+          - {labels: 'ALERTS{alertname="QuorumgateJobOverdue", alertstate="firing", severity="info", job="quorumgate-nodes", pushed_job="mail", schedule_origin="learned"}', value: 1}
+  - name: while only the followers can be scraped, the most advanced one raises and resolves job alerts
+    interval: 1m
+    input_series:
+      - {series: 'up{job="quorumgate-nodes", instance="host1:9091"}', values: '1x4 0x15'}
+      - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n1"}', values: '1x4 stale'}
+      - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n2"}', values: '0x20'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n2"}', values: '1x20'}
+      - {series: 'quorumgate_raft_applied_index{job="quorumgate-nodes", instance="n2"}', values: '9+1x20'}
+      - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n3"}', values: '0x20'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n3"}', values: '1x20'}
+      - {series: 'quorumgate_raft_applied_index{job="quorumgate-nodes", instance="n3"}', values: '5x20'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n1", pushed_job="fixed", cause="exit_code"}', values: '1x4 stale'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n2", pushed_job="fixed", cause="exit_code"}', values: '1x9 stale'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n3", pushed_job="fixed", cause="exit_code"}', values: '1x20'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n2", pushed_job="dump", cause="schedule"}', values: '_x10 1x10'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="quorumgate-nodes", instance="n2", pushed_job="mail", cause="overdue"}', values: '_x10 0x10'}
+    promql_expr_test:
+      # One fires from minute 1 to 12, and the others from minute 11.
+      - expr: sum by (pushed_job) (count_over_time(ALERTS{alertname=~"QuorumgateJob.*", alertstate="firing"}[1h]))
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{pushed_job="fixed"}', value: 12}
+          - {labels: '{pushed_job="dump"}', value: 10}
+          - {labels: '{pushed_job="mail"}', value: 10}
+  - name: a team's Prometheus, which has no node metrics, keeps its alert through an outage, whatever other clusters do
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_raft_is_leader{job="quorumgate-nodes", instance="n1"}', values: '1x30'}
+      - {series: 'quorumgate_web_info{job="team", instance="n1", url="http://gateway"}', values: '1x4 stale _x14 1x10'}
+      - {series: 'quorumgate_job_problem_time_seconds{job="team", instance="gateway", pushed_job="dump", cause="exit_code", problem_id="1"}', values: '1x4 stale'}
+    promql_expr_test:
+      # It fires from minute 1 until 3 minutes after the return at minute 20.
+      - expr: sum by (pushed_job) (count_over_time(ALERTS{alertname=~"QuorumgateJob.*", alertstate="firing"}[1h]))
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{pushed_job="dump"}', value: 22}
+    alert_rule_test:
+      - alertname: QuorumgateJobFailing
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: team, pushed_job: dump, problem_id: '1'}
+            exp_annotations:
+              summary: The job dump is failing.
+              description: No details, because Prometheus could not scrape Quorumgate.
+              job_url: http://gateway/job?name=dump
+              runbook_url: http://gateway/docs?page=docs/runbooks/QuorumgateJobFailing.md
   - name: the alert of a failing job names its cause, whatever the name of the job is
     interval: 1m
     input_series:

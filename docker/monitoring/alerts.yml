@@ -3,7 +3,7 @@
 # They need the two scrape jobs of docker/prometheus.yml: "pushed" for the pushed metrics, through the load balancer, and "quorumgate" for the
 # metrics of each node. Rules group by job, so use one job for each cluster. To test the rules: promtool test rules *.test.yml
 #
-# All rules are in one group, so that Prometheus evaluates the first rule before the alerts that use it.
+# All rules are in one group, so that Prometheus evaluates each recording rule before the alerts that use it.
 groups:
   - name: quorumgate
     rules:
@@ -273,32 +273,54 @@ groups:
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateScrapesFail.md'
 
       # Jobs. These alerts have the labels of the check and of its rule; see docs/alerts.md.
+      #
+      # The node whose job states count, because a node that is cut off sees no pushes. It is the leader, or else its most advanced
+      # follower, or else the target of a scrape without node metrics (collect[]=jobs), which fails without quorum.
+      - record: quorumgate_job_source:info
+        expr: |
+          group by (job, instance) (
+            quorumgate_raft_is_leader == 1
+            or on (job) topk by (job) (1, quorumgate_raft_applied_index and on (job, instance) quorumgate_raft_has_leader == 1)
+            or on (job) (quorumgate_web_info unless on (job) quorumgate_build_info))
       - alert: QuorumgateJobOverdue
-        # Only the leader counts, because a node that is cut off sees no pushes. keep_firing_for bridges a change of the leader.
+        # Without a source, the part after "or" keeps a firing alert, so that an outage is not reported as a recovery. That ends
+        # after a day if the scrape job has no targets. keep_firing_for bridges the time in which a new source applies its log.
         # A learned interval is a guess. Its series has schedule_origin="learned", and severity="info" unless a rule sets another.
         expr: |
           max without (pushed_instance) (label_replace(
-            max without (instance, pod, node, cause, reason) (time() - quorumgate_job_problem_time_seconds{cause="overdue"} > 300 unless on (job, instance) quorumgate_raft_is_leader == 0),
+            max without (instance, pod, node, cause, reason) (
+              time() - quorumgate_job_problem_time_seconds{cause="overdue"} > 300
+              unless on (job, instance) (quorumgate_raft_is_leader == 0 unless on (job, instance) quorumgate_job_source:info)),
             "instance", "$1", "pushed_instance", "(.*)"))
+          or ignoring (severity) (
+            max without (alertname, alertstate) (ALERTS{alertname="QuorumgateJobOverdue", alertstate="firing"})
+            unless on (job) quorumgate_job_source:info
+            and on (job) (up or last_over_time(quorumgate_web_info[1d])))
         for: 1m
         keep_firing_for: 3m
         labels: {severity: '{{ or $labels.severity "warning" }}'}
         annotations:
           summary: The job {{ $labels.pushed_job }} is overdue{{ with $labels.instance }} on {{ . }}{{ end }}{{ if eq $labels.schedule_origin "learned" }}, based on its learned interval{{ end }}.
-          description: '{{ range printf "topk(1, quorumgate_job_problem_time_seconds{job=%q, problem_id=%q})" $labels.job $labels.problem_id | query }}{{ .Labels.reason }}{{ end }}'
+          description: '{{ range printf "topk(1, quorumgate_job_problem_time_seconds{job=%q, problem_id=%q})" $labels.job $labels.problem_id | query }}{{ .Labels.reason }}{{ else }}No details, because Prometheus could not scrape Quorumgate.{{ end }}'
           job_url: '{{ printf "quorumgate_web_info{job=%q} or on () quorumgate_docs:info" $labels.job | query | first | label "url" }}/job?name={{ $labels.pushed_job | urlquery }}'
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateJobOverdue.md'
       - alert: QuorumgateJobFailing
         # The cause is not a label, because the alert would end and begin again whenever the cause changes.
         expr: |
           max without (pushed_instance) (label_replace(
-            max without (instance, pod, node, cause, reason) (quorumgate_job_problem_time_seconds{cause!="overdue"} unless on (job, instance) quorumgate_raft_is_leader == 0),
+            max without (instance, pod, node, cause, reason) (
+              quorumgate_job_problem_time_seconds{cause!="overdue"}
+              unless on (job, instance) (quorumgate_raft_is_leader == 0 unless on (job, instance) quorumgate_job_source:info)),
             "instance", "$1", "pushed_instance", "(.*)"))
+          or ignoring (severity) (
+            max without (alertname, alertstate) (ALERTS{alertname="QuorumgateJobFailing", alertstate="firing"})
+            unless on (job) quorumgate_job_source:info
+            and on (job) (up or last_over_time(quorumgate_web_info[1d])))
         for: 1m
         keep_firing_for: 3m
         labels: {severity: '{{ or $labels.severity "warning" }}'}
         annotations:
           summary: The job {{ $labels.pushed_job }} is failing{{ with $labels.instance }} on {{ . }}{{ end }}.
-          description: '{{ range printf "topk(1, quorumgate_job_problem_time_seconds{job=%q, problem_id=%q})" $labels.job $labels.problem_id | query }}{{ .Labels.reason }}{{ end }}'
+          description: '{{ range printf "topk(1, quorumgate_job_problem_time_seconds{job=%q, problem_id=%q})" $labels.job $labels.problem_id | query }}{{ .Labels.reason }}{{ else }}No details, because Prometheus could not scrape Quorumgate.{{ end }}'
           job_url: '{{ printf "quorumgate_web_info{job=%q} or on () quorumgate_docs:info" $labels.job | query | first | label "url" }}/job?name={{ $labels.pushed_job | urlquery }}'
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateJobFailing.md'

@@ -11,6 +11,7 @@ import dev.quorumgate.FreePorts;
 import dev.quorumgate.clustertests.features.SampleJobs;
 import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
@@ -26,17 +27,22 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.yaml.snakeyaml.Yaml;
 
 /**
  * Goal: with the shipped alerts and the manual's configuration, each team is notified of its own failed and missed
- * runs. Alerts based only on a learned interval are discarded.
+ * runs. Alerts based only on a learned interval are discarded, and no outage is reported as a job's recovery.
  */
 @ClusterTest
 @Tag("long")
@@ -47,8 +53,16 @@ class TeamAlertsTest {
             - {match: '{job="invoices"}', labels: {team: payments}}
             """;
 
+    /** Longer than the shortened {@code keep_firing_for}, a scrape, an evaluation and a notification together. */
+    private static final Duration RESOLVE_TIME = Duration.ofSeconds(20);
+
     /** Maps each received notification (receiver, summary and description) to its job page URL. */
     private final Map<String, String> notifications = new ConcurrentHashMap<>();
+
+    /** The job of each "resolved" notification. */
+    private final List<String> resolvedJobs = new CopyOnWriteArrayList<>();
+
+    private final AtomicInteger heartbeats = new AtomicInteger();
 
     @Test
     void routesJobAlertsToOwningTeam(TestRun run) throws Exception {
@@ -104,6 +118,60 @@ class TeamAlertsTest {
     }
 
     @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void reportsOnlyRealRecoveriesAcrossOutages(TestRun run) throws Exception {
+        assumeTrue(
+                Shell.isOnPath("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
+        TestCluster cluster = run.cluster().start();
+        cluster.cli().applyRules(RULES);
+        Prometheus prometheus = startPrometheus(run, cluster, startAlertmanager(run, startWebhook(run)));
+        for (String job : List.of("dump", "fixed-during-failover", "fixed-before", "fixed-after")) {
+            ping(cluster, job, 1);
+        }
+        Await.until("four failures and a missed run have arrived", () -> notifications.size() == 5);
+
+        ClusterNode oldLeader = cluster.leader();
+        oldLeader.kill();
+        ping(cluster, "fails-during-failover", 1);
+        ping(cluster, "fixed-during-failover", 0);
+        Await.until(
+                "two nodes report a failure and a recovery",
+                () -> !resolvedJobs.isEmpty()
+                        && notifications.keySet().stream().anyMatch(text -> text.contains("fails-during-failover")));
+        oldLeader.start();
+        cluster.awaitAllReady();
+        prometheus.awaitScrapingFor(RESOLVE_TIME);
+        assertThat(resolvedJobs).as("after a restart of one node").containsExactly("fixed-during-failover");
+        assertThat(heartbeats).hasPositiveValue();
+
+        ClusterNode survivor = cluster.leader();
+        ping(cluster, "fixed-before", 0);
+        for (ClusterNode node : cluster.nodesExcept(survivor)) {
+            node.kill();
+        }
+        Await.until(
+                "quorum is lost",
+                () -> prometheus.query("quorumgate_raft_has_leader == 1").isEmpty());
+        prometheus.awaitScrapingFor(RESOLVE_TIME);
+        assertThat(resolvedJobs).as("without quorum").doesNotContain("dump", "index", "fixed-after");
+
+        int heartbeatsBefore = heartbeats.get();
+        survivor.kill();
+        prometheus.awaitScrapingFor(RESOLVE_TIME);
+        assertThat(resolvedJobs).as("without nodes").doesNotContain("dump", "index", "fixed-after");
+        assertThat(heartbeats).hasValue(heartbeatsBefore);
+
+        cluster.startAll();
+        cluster.awaitAllReady();
+        ping(cluster, "fixed-after", 0);
+        Await.until("the heartbeat is back", () -> heartbeats.get() > heartbeatsBefore);
+        Await.until("the recovery has arrived", () -> resolvedJobs.contains("fixed-after"));
+        prometheus.awaitScrapingFor(RESOLVE_TIME);
+        assertThat(resolvedJobs).containsExactlyInAnyOrder("fixed-during-failover", "fixed-before", "fixed-after");
+        assertThat(prometheus.unhealthyRules()).isEmpty();
+    }
+
+    @Test
     void quickStartPingExamplesAlertOnFailedAndMissedRuns(TestRun run) throws Exception {
         assumeTrue(
                 Shell.isOnPath("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
@@ -135,7 +203,7 @@ class TeamAlertsTest {
     }
 
     @Test
-    void teamPrometheusAlertsOnTeamJobsWithThreeDocumentedRules(TestRun run) throws Exception {
+    void teamPrometheusAlertsOnTeamJobsWithDocumentedRules(TestRun run) throws Exception {
         TestCluster cluster = run.cluster().nodes(1).start();
         Gateway gateway = cluster.node("n1").gateway();
         for (String ping : List.of(
@@ -144,7 +212,7 @@ class TeamAlertsTest {
         }
         cluster.cli().applyRules("access: [{user: '*', match: '{team=\"payments\"}', may: scrape}]");
         String advice = Files.readString(Build.root().resolve("docs/reference/prometheus.md"))
-                .split("Copy three rules", 2)[1]
+                .split("Copy four rules", 2)[1]
                 .split("\n", 2)[0];
         Map<String, List<Map<String, List<Map<String, Object>>>>> alerts = new Yaml().load(alertRulesWithShortDelays());
         alerts.getOrDefault("groups", List.of())
@@ -177,8 +245,13 @@ class TeamAlertsTest {
     private static String alertRulesWithShortDelays() throws IOException {
         return AlertRules.load()
                 .withReplacement("for: 1m", "for: 2s")
-                .withReplacement("> 300 unless", "> 1 unless")
+                .withReplacement("keep_firing_for: 3m", "keep_firing_for: 10s")
+                .withReplacement("} > 300", "} > 1")
                 .text();
+    }
+
+    private static void ping(TestCluster cluster, String job, int exitCode) throws Exception {
+        curl(cluster.leader().gateway().url() + "/ping/job/" + job + "/team/payments/" + exitCode);
     }
 
     private static String curl(String url) throws Exception {
@@ -189,10 +262,21 @@ class TeamAlertsTest {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            if (exchange.getRequestURI().getPath().equals("/heartbeat")) {
+                heartbeats.incrementAndGet();
+            }
             for (JsonElement alert :
                     JsonParser.parseString(body).getAsJsonObject().getAsJsonArray("alerts")) {
                 JsonObject annotations = alert.getAsJsonObject().getAsJsonObject("annotations");
-                if (annotations.has("job_url")) {
+                if (!annotations.has("job_url")) {
+                    continue;
+                }
+                if (alert.getAsJsonObject().get("status").getAsString().equals("resolved")) {
+                    resolvedJobs.add(alert.getAsJsonObject()
+                            .getAsJsonObject("labels")
+                            .get("pushed_job")
+                            .getAsString());
+                } else {
                     notifications.put(
                             exchange.getRequestURI() + " "
                                     + annotations.get("summary").getAsString() + " "
@@ -220,8 +304,9 @@ class TeamAlertsTest {
 
     private static String startAlertmanager(TestRun run, String webhook) throws Exception {
         String route = readYamlExample("Route the alerts")
-                .replace("https://chat.example.org", webhook)
-                .replace("route:\n", "route:\n  group_wait: 1s\n");
+                .replaceAll("https://[^/]+", webhook)
+                .replace("_interval: 1m", "_interval: 1s")
+                .replace("route:\n", "route:\n  group_wait: 1s\n  group_interval: 1s\n");
         Path directory = run.directory("alertmanager");
         String address = "127.0.0.1:" + FreePorts.allocate();
         run.newProcess(
@@ -237,12 +322,13 @@ class TeamAlertsTest {
         return address;
     }
 
-    private static void startPrometheus(TestRun run, TestCluster cluster, String alertmanager) throws Exception {
+    private static Prometheus startPrometheus(TestRun run, TestCluster cluster, String alertmanager) throws Exception {
         Path directory = run.directory("prometheus");
         Files.writeString(directory.resolve("alerts.yml"), alertRulesWithShortDelays());
+        Files.writeString(directory.resolve("heartbeat.yml"), readYamlExample("Add an external heartbeat"));
         Path configuration = Files.writeString(directory.resolve("prometheus.yml"), """
     global: {scrape_interval: 2s, evaluation_interval: 2s}
-    rule_files: [alerts.yml]
+    rule_files: [alerts.yml, heartbeat.yml]
     %s
     scrape_configs:
       - {job_name: quorumgate, honor_labels: true, params: {'collect[]': [node]}, static_configs: [{targets: %s}]}
@@ -251,7 +337,7 @@ class TeamAlertsTest {
                         cluster.allNodes().stream()
                                 .map(node -> "'" + node.gateway().url().replace("http://", "") + "'")
                                 .toList()));
-        Prometheus.start(
+        return Prometheus.start(
                 run,
                 "prometheus",
                 List.of(),
