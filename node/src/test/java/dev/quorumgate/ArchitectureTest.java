@@ -88,6 +88,7 @@ class ArchitectureTest {
     private static final Set<String> UNRESTRICTED_FACTORIES = Set.of(
             "StateView.withAppliedIndex",
             "StateView.filterByPermission",
+            "StateView.previewRules",
             "StateView.toLoadingPlaceholder",
             "Position.<init>",
             "Failure.<init>",

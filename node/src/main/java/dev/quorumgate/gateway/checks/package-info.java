@@ -1,6 +1,5 @@
 /**
- * Derives check keys, which identify a job's checks, by masking the generated values in grouping keys. Also formats
- * rules that match a check key.
+ * Derives check keys, which identify a job's checks, by masking pod names and build numbers in grouping keys. Also builds the alert labels and the rules for a check.
  */
 @NullMarked
 package dev.quorumgate.gateway.checks;

@@ -2,7 +2,7 @@ package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.common.yaml.YamlMapping;
-import dev.quorumgate.gateway.jobs.AlertLabels;
+import dev.quorumgate.gateway.checks.AlertLabels;
 import dev.quorumgate.gateway.schedule.Cron;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;

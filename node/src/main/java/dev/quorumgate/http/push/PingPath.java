@@ -25,8 +25,8 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
     private static final int PROJECT_LENGTH = 16;
 
     /** Matches names that consist of words, unlike the random ping keys of Healthchecks. */
-    private static final Pattern WORDS =
-            Pattern.compile("[a-z\\d_-]+|[A-Z\\d_-]+|[a-z]*([-_]?[A-Z][a-z]{2,})+[-_]?\\d*");
+    private static final Pattern WORDS = Pattern.compile(
+            "[a-z]+\\d*|[a-z\\d]+([-_][a-z\\d]+)+|[A-Z\\d]+([-_][A-Z\\d]+)+|[a-z]*([-_]?[A-Z][a-z]{2,})+[-_]?\\d*");
 
     /** Matches label values that are more likely a suffix, after a segment too many or too few. */
     private static final Pattern MISPLACED_SUFFIX = Pattern.compile("(?i:start|fail|failed|failure)|KILL|TERM");

@@ -27,6 +27,7 @@ import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.entry.RunCounter;
 import dev.quorumgate.state.exports.ProcessTimestamps;
 import dev.quorumgate.state.runs.PingGauges;
+import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.senders.Sender;
 import dev.quorumgate.state.senders.SenderTombstones;
 import dev.quorumgate.state.view.StateView;
@@ -227,7 +228,9 @@ public final class RewoundRecords implements RecordCursor {
         if (record instanceof RunRecord run) {
             boolean spansClockJump =
                     run.getStartNanos() <= rewind.actualTimeNanos() && run.getTimeNanos() > rewind.actualTimeNanos();
+            boolean hasProgressTime = run.getKind() == Run.Kind.EXPORTED.code();
             return run.toBuilder()
+                    .setValue(hasProgressTime ? (double) rewind.rewindSeconds((long) run.getValue()) : run.getValue())
                     .setTimeNanos(rewind.rewindNanos(run.getTimeNanos()))
                     .setStartNanos(
                             spansClockJump ? 0 : rewind.rewindRelativeTo(run.getStartNanos(), run.getTimeNanos()))

@@ -105,7 +105,7 @@ class JobFastPathsTest {
         replica.run(TestRules.set(hasRule ? "rules: [{match: '{}', expected_every: 1h}]" : "rules: []"));
         for (int run = 7000; run < 7010; run++) {
             replica.advanceTime(Duration.ofHours(1));
-            ping("a", "" + run, 0, hasRule ? Map.of() : Map.of("expected_every", List.of("1h")));
+            ping("a", podName(run), 0, hasRule ? Map.of() : Map.of("expected_every", List.of("1h")));
         }
         List<Job.State> states = new ArrayList<>();
 
@@ -201,7 +201,7 @@ class JobFastPathsTest {
     }
 
     @Test
-    void prunesOldPodsAndBuildsButKeepsHostsAndSettings() {
+    void prunesOldPodsButKeepsExpectedChecksAndSettings() {
         Map<String, List<String>> hourly = Map.of("expected_every", List.of("1h"));
         replica.run(TestRules.set("rules: [{match: '{}', expire_after: 1s, keep_push_time: 0s}]"));
         for (int hour = 0; hour < 60; hour++) {
@@ -226,7 +226,7 @@ class JobFastPathsTest {
                                 .tombstones()
                                 .tombstonesForJob(job)
                                 .size()))
-                .containsExactly(22, 20, 30);
+                .containsExactly(22, 60, 30);
         assertThat(JobProblems.of(replica.view(), now()).alerts()).isNotEmpty().isEqualTo(before);
         assertThat(job("pods").expectation().map(Job.Expectation::origin)).contains(Job.Origin.PING);
     }

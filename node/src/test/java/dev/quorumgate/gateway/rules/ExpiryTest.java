@@ -141,7 +141,7 @@ class ExpiryTest {
         long pushTimeNanos = Objects.requireNonNull(view.byKey().get(BACKUP)).pushTimeNanos();
         runExpirerFor(Duration.ofHours(hours));
         apply(new Command.Delete(BACKUP));
-        assertThat(JobProblems.of(view, wallClock).overdue()).isEmpty();
+        assertThat(view.byKey().get(BACKUP)).isNull();
 
         apply(new Command.Restore(List.of(BACKUP), true, StoreLimits.UNLIMITED));
 

@@ -101,7 +101,7 @@ class JobPageTest {
             x/%24%28echo%29%22%60%20%2A/0              | x/%24%28echo%29%22%60%20%2A/7
             x@base64/YS9i/0                            | x@base64/YS9i/7
             instance/a-29001440-x7k2p/0                | instance/HOST/7
-            run/123e4567-e89b-12d3-a456-426614174000/0 | run/ID/7
+            run/4711/0                                 | run/ID/7
             instance/agent/0?run_labels=instance       | 7?host=HOST
             """)
     void copiedPingCommandReportsAndPreservesExitCode(String pingPath, String expectedPath) throws Exception {

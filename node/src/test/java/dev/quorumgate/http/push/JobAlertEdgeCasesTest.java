@@ -39,12 +39,12 @@ class JobAlertEdgeCasesTest {
     }
 
     @Test
-    void unfinishedPodsFailJobAndSuccessfulPodsClearFailure() throws IOException {
+    void unfinishedBuildsFailJobAndSuccessfulBuildsClearFailure() throws IOException {
         for (int i = 1; i <= 14; i++) {
             String ago = 10 * (14 - i) + "M";
-            ping(ago, "dies/instance/pod-" + i + "/start");
-            ping(ago, "dies/instance/pod-" + i + (i <= 6 ? "/0" : "/log"));
-            ping(ago, "healed/instance/pod-" + i + (i == 3 ? "/1" : "/0"));
+            ping(ago, "dies/build/" + i + "/start");
+            ping(ago, "dies/build/" + i + (i <= 6 ? "/0" : "/log"));
+            ping(ago, "healed/build/" + i + (i == 3 ? "/1" : "/0"));
         }
 
         assertThat(scrapeAlerts())

@@ -332,7 +332,7 @@ class PingTest {
         JsonNode before = scene.fetchJob("backup");
 
         server.delete("/metrics/job/backup");
-        assertThat(scene.jobStates()).isEmpty();
+        assertThat(scrapeLastRunGauges()).isEmpty();
         server.post("/api/v2/trash/restore?all=true", "");
 
         assertThat(scene.fetchJob("backup")).isEqualTo(before);

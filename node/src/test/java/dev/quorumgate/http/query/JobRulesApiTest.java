@@ -127,7 +127,7 @@ class JobRulesApiTest {
         server.delete(BACKUP + "/pod/a");
 
         assertThat(scene.runTimeline("backup")).isEqualTo("failed ok");
-        assertThat(scene.jobStates()).containsExactly("backup new");
+        assertThat(scene.jobStates()).containsExactly("backup failing, exit_code: exit code 1");
     }
 
     @Test

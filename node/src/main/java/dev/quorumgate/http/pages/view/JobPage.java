@@ -7,8 +7,6 @@ import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.Permission;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -39,10 +37,6 @@ public record JobPage(
         Optional<CheckRow> selectedCheck,
         boolean isOnlyInRules,
         boolean canRetire) {
-    /** Matches a short container ID, which Docker uses as the container's host name. */
-    private static final Pattern SHORT_CONTAINER_ID = Pattern.compile("(?!\\d+$)[0-9a-f]{12}");
-
-    private static final Pattern RUN_LABEL_NAME = Pattern.compile(".*(run|build|pipeline|job)_?(i?id|number)?");
     private static final Pattern DATE = Pattern.compile("20\\d\\d([-_]?\\d\\d){2}([T_ ].*)?");
 
     /** A row of the checks table on the job page. */
@@ -125,16 +119,8 @@ public record JobPage(
      *
      * @param checkKeyValue the label's value in the check key, where {@code *} replaces the per-run part
      */
-    static String toShellExpression(Label label, String checkKeyValue) {
-        String prefix = checkKeyValue.substring(0, Math.max(0, checkKeyValue.lastIndexOf('*')));
-        String perRunPart = label.value().substring(prefix.length());
-        boolean isHost = !RUN_LABEL_NAME.matcher(label.name()).matches()
-                && !DATE.matcher(perRunPart).matches()
-                && (!checkKeyValue.equals("*")
-                        || SHORT_CONTAINER_ID.matcher(perRunPart).matches());
-        return isHost
-                ? "$(hostname)"
-                : URLEncoder.encode(prefix, StandardCharsets.UTF_8).replace("+", "%20") + "${RUN_ID:?}";
+    private static String toShellExpression(Label label, String checkKeyValue) {
+        return checkKeyValue.equals("*") || DATE.matcher(label.value()).matches() ? "${RUN_ID:?}" : "$(hostname)";
     }
 
     /**

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.checks;
 
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.format.NameRules;
@@ -22,14 +22,14 @@ public final class AlertLabels {
      * {@code pushed_}.
      */
     public static final List<String> RESERVED_NAMES =
-            List.of("job", "instance", "pod", "node", "cause", "reason", "problem_id", "alertname");
+            List.of("job", "instance", "pod", "node", "cause", "reason", "problem_id", "alertname", "alertstate");
 
     public static final int LENGTH_MAX = 200;
 
     /** The grouping label by which the manual routes alerts. */
-    static final String TEAM = "team";
+    public static final String TEAM = "team";
 
-    static final String PREFIX = "pushed_";
+    public static final String PREFIX = "pushed_";
     private static final int GROUPING_LABELS_MAX = 20;
 
     private AlertLabels() {}
@@ -49,7 +49,8 @@ public final class AlertLabels {
      * @param groupingLabels the grouping labels to include in the alert
      * @param isLearned true if the alert is based on a learned interval, which may be wrong
      */
-    static SortedMap<String, String> of(List<Label> groupingLabels, GroupingKey group, Rules rules, boolean isLearned) {
+    public static SortedMap<String, String> of(
+            List<Label> groupingLabels, GroupingKey group, Rules rules, boolean isLearned) {
         SortedMap<String, String> labels = new TreeMap<>();
         labels.put(PREFIX + GroupingKey.JOB, group.job());
         groupingLabels.stream()
