@@ -295,7 +295,7 @@ groups:
           or ignoring (severity) (
             max without (alertname, alertstate) (ALERTS{alertname="QuorumgateJobOverdue", alertstate="firing"})
             unless on (job) quorumgate_job_source:info
-            and on (job) (up or last_over_time(quorumgate_web_info[1d])))
+            and on (job) (up == 0 or last_over_time(quorumgate_web_info[1d])))
         for: 1m
         keep_firing_for: 3m
         labels: {severity: '{{ or $labels.severity "warning" }}'}
@@ -315,7 +315,7 @@ groups:
           or ignoring (severity) (
             max without (alertname, alertstate) (ALERTS{alertname="QuorumgateJobFailing", alertstate="firing"})
             unless on (job) quorumgate_job_source:info
-            and on (job) (up or last_over_time(quorumgate_web_info[1d])))
+            and on (job) (up == 0 or last_over_time(quorumgate_web_info[1d])))
         for: 1m
         keep_firing_for: 3m
         labels: {severity: '{{ or $labels.severity "warning" }}'}

@@ -5,6 +5,7 @@ import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.state.runs.RefusedGroups;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -58,6 +59,9 @@ final class ActiveFailures {
 
     private static boolean isFailureActive(CheckRuns check, List<RunResult> runs) {
         RunResult last = runs.get(runs.size() - 1);
+        if (last.source() == RunResult.Source.REFUSAL) {
+            return !isRefusalOfOldRun(check, last);
+        }
         // The exports of a hung process meet the schedule, so nothing else would report it.
         return !last.source().countsAsRun()
                 || (last.source() == RunResult.Source.PROCESS && last.isUnfinished())
@@ -65,14 +69,28 @@ final class ActiveFailures {
                 || check.check().groups().stream().anyMatch(group -> isCrashLoop(group, last));
     }
 
-    /** Returns a failure if the check has no schedule, although a recent ping tried to state one. */
+    /**
+     * Returns whether a rejected push is a day old, and belongs to the only run of a group in an unmonitored job that
+     * has run since. Such a group is probably named after its run, so no later push could clear the failure.
+     */
+    private static boolean isRefusalOfOldRun(CheckRuns check, RunResult refusal) {
+        return check.nowNanos() - refusal.timeNanos() > RefusedGroups.RETENTION.toNanos()
+                && check.policy().usesLearnedInterval()
+                && !check.job().runCounters().hasPinged()
+                && check.hasRunOnce()
+                && check.job()
+                        .history()
+                        .filter(pushes -> TimeUnit.SECONDS.toNanos(pushes.lastPushSeconds()) > refusal.timeNanos())
+                        .isPresent();
+    }
+
+    /** Returns a failure if the check has no schedule, although a ping tried to state one. */
     private static Optional<Failure> findInvalidSchedule(CheckRuns check) {
         if (check.isFailureFree() || !check.policy().usesLearnedInterval()) {
             return Optional.empty();
         }
         return check.check().groups().stream()
                 .flatMap(runs -> GroupRuns.findScheduleError(runs.group())
-                        .filter(error -> !error.isStale(check.lastRunNanos()))
                         .map(error -> FailureCause.forInvalidSchedule(runs.key(), error))
                         .stream())
                 .reduce(FailureCause::mostRecent)

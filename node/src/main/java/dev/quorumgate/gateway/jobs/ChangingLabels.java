@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  */
 final class ChangingLabels {
     private static final int COMPARED_MAX = 20;
+    private static final int ENVIRONMENTS_MAX = 5;
 
     /** The labels whose values are never runs of one check. */
     private static final Set<String> FIXED_LABELS = Set.of(
@@ -43,16 +44,20 @@ final class ChangingLabels {
                 + " to change from run to run; if so, set run_labels: " + names;
     }
 
-    /** Returns the labels that distinguish checks that ran only once: those with the most values. */
+    /** Returns the labels that distinguish checks that ran only once: those with the most values, if any. */
     static List<String> findAmong(List<CheckRuns> checks) {
         Map<String, Set<String>> values = new TreeMap<>();
         checks.forEach(check -> check.check()
                 .stableLabels()
                 .forEach(label -> values.computeIfAbsent(label.name(), any -> new HashSet<>())
                         .add(label.value())));
+        // Many values of an environment label are previews.
+        values.entrySet()
+                .removeIf(label -> FIXED_LABELS.contains(label.getKey())
+                        && label.getValue().size() <= ENVIRONMENTS_MAX);
         int most = values.values().stream().mapToInt(Set::size).max().orElse(0);
         return most < 2
-                ? differingLabels(checks.get(0), checks.get(1))
+                ? List.of()
                 : withRunLabelsOf(
                         checks.get(0),
                         values.entrySet().stream()

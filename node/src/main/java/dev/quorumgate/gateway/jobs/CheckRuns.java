@@ -133,6 +133,10 @@ final class CheckRuns {
         return check;
     }
 
+    long nowNanos() {
+        return nowNanos;
+    }
+
     JobSnapshot job() {
         return job;
     }
@@ -149,6 +153,14 @@ final class CheckRuns {
         if (results == null) {
             List<RunResult> allResults = new ArrayList<>();
             check.groups().forEach(each -> allResults.addAll(each.collectResults(nowNanos)));
+            for (RunResult hung : timeDependentResults) {
+                if (hung.source() == RunResult.Source.PROCESS) {
+                    allResults.removeIf(each -> each.source() == hung.source()
+                            && each.timeNanos() == hung.timeNanos()
+                            && each.startNanos() == hung.startNanos()
+                            && each.key().equals(hung.key()));
+                }
+            }
             allResults.addAll(timeDependentResults);
             allResults.replaceAll(result -> result.redact(job.redactor()));
             allResults.sort(RunResult.OLDEST_FIRST);

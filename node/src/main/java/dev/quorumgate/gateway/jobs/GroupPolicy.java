@@ -12,7 +12,6 @@ import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Group;
-import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.LastSuccess;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,11 +121,6 @@ record GroupPolicy(
                         jobPolicy, pingSettings, 0, isFailureFree, conditions, conditionFailure, lastSuccessSeconds);
     }
 
-    private static @Nullable GroupFamily findTestedFamily(Group group, FailureCondition condition) {
-        GroupFamily exactMatch = group.families().get(condition.metric());
-        return exactMatch != null ? exactMatch : group.families().get(condition.distributionName());
-    }
-
     /**
      * Returns the failure for a {@code failed_when} condition that the group meets. Tests the stored values, so that a
      * new rule takes effect immediately. For a total or a removed metric, uses the result recorded at the last push
@@ -140,13 +134,13 @@ record GroupPolicy(
                 .filter(run -> run.kind() == Run.Kind.CONDITION_MET
                         && conditions.stream()
                                 .anyMatch(condition -> condition.text().equals(run.detail())
-                                        && (isAggregated || findTestedFamily(group, condition) == null)))
+                                        && (isAggregated || group.familyTestedBy(condition) == null)))
                 .map(run -> FailureCause.of(group.key(), run, ""));
         if (isAggregated || recorded.isPresent()) {
             return recorded;
         }
         return conditions.stream()
-                .flatMap(condition -> Stream.ofNullable(findTestedFamily(group, condition))
+                .flatMap(condition -> Stream.ofNullable(group.familyTestedBy(condition))
                         .flatMap(stored -> condition
                                 .findFirstMatch(stored.family())
                                 .map(match -> FailureCause.of(group.key(), match, stored.pushedAtNanos()))

@@ -146,7 +146,10 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
         }
         // The gauge keeps the time after the run has been evicted from the history.
         return runs.stream()
-                .filter(run -> !run.isFailure())
+                .filter(run -> !run.isFailure()
+                        && (run.isPing()
+                                || StartedRuns.findHang(key(), run, groupPolicy.jobPolicy())
+                                        .isEmpty()))
                 .mapToLong(Run::timeNanos)
                 .max()
                 .orElseGet(

@@ -11,6 +11,7 @@ import dev.quorumgate.gateway.schedule.LearnedSchedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
@@ -259,7 +260,10 @@ final class JobReader {
                             || pushHistoryOf(job).isPresent()
                             || runCountersOf(job).hasPinged()
                             || nowNanos - tombstone.lastActivityNanos() < EXPIRED_RETENTION_NANOS);
-            if (isRelevant) {
+            // Before log format 13, each_group stopped expecting a deleted group.
+            boolean hasEnded = !group.retainsFailures()
+                    && policies.findRuleSetting(group.key(), Rule::eachGroup).orElse(false);
+            if (isRelevant && !hasEnded) {
                 selector.offer(group, tombstone.presence(), groupPolicy);
             }
         });

@@ -343,14 +343,18 @@ final class RunTimeline {
                         || runs.presence() == GroupRuns.Presence.AWAITED) {
                     continue;
                 }
-                if (runs.isInUnfinishedRun(endOfSecond)) {
+                if (runs.isInUnfinishedRun(endOfSecond)
+                        || runs.groupPolicy().lastSuccessSeconds().equals(Optional.of(0L))) {
                     return false;
                 }
                 long pushesSince = runs.pings()
                         .lastFinishedRun()
                         .map(Run::timeNanos)
                         .orElseGet(() -> GroupRuns.firstRunNanos(group));
-                isKnown |= toSeconds(pushesSince) <= burst.lastPush
+                boolean mayBeOthersPing = check.job().runCounters().hasPinged()
+                        && runs.pings().finishedRuns().isEmpty();
+                isKnown |= !mayBeOthersPing
+                        && toSeconds(pushesSince) <= burst.lastPush
                         && group.runs().processes().runs().isEmpty();
             }
         }

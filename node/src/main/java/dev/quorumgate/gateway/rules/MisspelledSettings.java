@@ -47,11 +47,11 @@ final class MisspelledSettings {
                         || (SpellingSuggestions.isNear(letters, "expectedevery", 3) && isDuration(value))
                         || EVERY_NAMES.contains(letters)
                         || (INTERVAL_NAMES.contains(letters) && isDuration(value));
-            // Longer words, such as scheduler and reschedule, are no typos.
+            // Longer words, such as scheduler and reschedule, are no typos. "&amp;" comes from a URL in HTML.
             case "schedule" ->
                 letters.equals("schedule")
                         || (SpellingSuggestions.isNear(letters, "schedule", 2) && !letters.contains("schedule"))
-                        || (SCHEDULE_NAMES.contains(letters)
+                        || ((SCHEDULE_NAMES.contains(letters) || letters.equals("ampschedule"))
                                 && SCHEDULE_VALUE.matcher(value).matches());
             case "timezone" ->
                 letters.equals("tz")

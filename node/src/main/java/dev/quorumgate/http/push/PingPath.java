@@ -25,11 +25,17 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
     private static final int PROJECT_LENGTH = 16;
 
     /** Matches names that consist of words, unlike the random ping keys of Healthchecks. */
-    private static final Pattern WORDS = Pattern.compile(
-            "[a-z]+\\d*|[a-z\\d]+([-_][a-z\\d]+)+|[A-Z\\d]+([-_][A-Z\\d]+)+|[a-z]*([-_]?[A-Z][a-z]{2,})+[-_]?\\d*");
+    private static final Pattern WORDS = Pattern.compile(String.join(
+            "|",
+            "[a-z]+\\d*",
+            "([A-Z]?[a-z\\d]++|[A-Z\\d]++)([-_]([A-Z]?[a-z\\d]++|[A-Z\\d]++))+",
+            "[a-z]*([-_]?([A-Z]{2,3})?[A-Z][a-z]{2,})+[-_]?[A-Z]{0,3}\\d*"));
 
     /** Matches label values that are more likely a suffix, after a segment too many or too few. */
     private static final Pattern MISPLACED_SUFFIX = Pattern.compile("(?i:start|fail|failed|failure)|KILL|TERM");
+
+    /** The failures of GitHub and GitLab, which report a success as a word too. */
+    private static final Set<String> CI_FAILURES = Set.of("failure", "failed");
 
     /** Matches a host name such as {@code db1} in the place of a label name. */
     private static final Pattern HOST_NAME = Pattern.compile("[^@]*\\d");
@@ -37,23 +43,12 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
     /**
      * Parses a path below {@link #BASE}.
      *
-     * @throws RequestException if the path names no job, or if it has an invalid label and reports no failure
+     * @throws RequestException if the path names no job, or has an invalid label
      */
     static PingPath parse(RequestPath path, String userAgent, NameRules nameRules) {
         List<String> segments = toJobForm(path);
-        GroupingKey jobKey = parseKey(segments.subList(0, 2), nameRules);
         Optional<PingResult> result = removeResult(segments, userAgent);
-        try {
-            return new PingPath(parseKey(segments, nameRules), result);
-        } catch (RequestException invalid) {
-            if (result.filter(PingResult::isFailure).isEmpty()) {
-                throw invalid;
-            }
-            return new PingPath(
-                    jobKey,
-                    Optional.of(PingResult.failure("the run failed, and its path is invalid: "
-                            + invalid.message().replace("\n", "; "))));
-        }
+        return new PingPath(parseKey(segments, nameRules), result);
     }
 
     /** Returns the segments after {@link #BASE}, starting with {@code job/JOB} also for a Healthchecks URL. */
@@ -88,11 +83,14 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
 
     /** Detects a Healthchecks client whose base URL is {@code /ping/job}. Its slug would be read as a label name. */
     private static boolean hasPingKeyAsJob(List<String> segments) {
-        return segments.size() == 4
+        boolean hasSlug = segments.size() == 3
+                ? PingResult.parseSuffix(segments.get(2)).isEmpty()
+                : segments.size() == 4
+                        && PingResult.parseHealthchecksSuffix(segments.get(3)).isPresent();
+        return hasSlug
                 && segments.get(0).equals(GroupingKey.JOB)
                 && PING_KEY.matcher(segments.get(1)).matches()
-                && !WORDS.matcher(segments.get(1)).matches()
-                && PingResult.parseHealthchecksSuffix(segments.get(3)).isPresent();
+                && !WORDS.matcher(segments.get(1)).matches();
     }
 
     /** {@code /KEY/fail} lacks its slug, and must not be a success of the job "fail". */
@@ -133,7 +131,7 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
         boolean precedesResult = HOST_NAME.matcher(name).matches() || userAgent.startsWith("runitor");
         if (MISPLACED_SUFFIX.matcher(value.strip()).matches()
                 || (precedesResult && PingResult.looksLikeFailure(value))) {
-            segments.set(last, "0");
+            segments.set(last, CI_FAILURES.contains(value.strip()) ? "success" : "0");
             return Optional.of(PingResult.misplaced(text));
         }
         return Optional.empty();

@@ -31,20 +31,19 @@ record PingQuery(Map<String, List<String>> parameters, PingResult result) {
             Pattern.compile("\\?(?=create=1$|status=(up|down)&msg=\\w++$)");
 
     /** Matches a {@code name=value} parameter whose value has no slash of its own, so that a suffix follows it. */
-    private static final Pattern CERTAIN_SUFFIX =
-            Pattern.compile("(?s)(create|grace|max_duration|expected_every|fail_after|ping|status)=.*/.+");
+    private static final Pattern CERTAIN_SUFFIX = Pattern.compile(
+            "(?s)((create|grace|max_duration|expected_every|fail_after|run_labels|ping|status)=.*|rid=\\p{XDigit}{8}(-?\\p{XDigit}{4}){4}\\p{XDigit}{8})/.*");
 
     /**
      * Matches a parameter that ends in a suffix if the text after its last slash is one. In a cron expression, the only
-     * useful day-of-week step is {@code /7}. A run ID may end in an attempt number, unless it is a UUID.
+     * useful day-of-week step is {@code /7}. A run ID may end in an attempt number.
      */
     private static final Pattern LIKELY_SUFFIX = Pattern.compile(String.join(
             "|",
             "(?!(m|msg|message)=)(.*/(fail|start)|[^/]*[^/=]/log)",
-            "(run_labels|timezone)=.*/[^/]*",
+            "timezone=.*/[^/]*",
             "(rid|schedule)=.*/log",
             "host=(?![\\d.]+/|.*:)[^/]*/[^/]*",
-            "rid=\\p{XDigit}{8}(-?\\p{XDigit}{4}){4}\\p{XDigit}{8}/[^/]*",
             "schedule=(\\S+ ){4}[^/ ]+/(?!7$)[^/]*"));
 
     private static final Pattern MESSAGE = Pattern.compile("(m|msg|message)=");

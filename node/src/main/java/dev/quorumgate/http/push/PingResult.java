@@ -56,7 +56,7 @@ record PingResult(Command.Signal signal, int exitCode, String reason) {
         this(signal, exitCode, "");
     }
 
-    static PingResult failure(String reason) {
+    private static PingResult failure(String reason) {
         return new PingResult(Command.Signal.FAIL, 0, Utf16.truncate(reason, REASON_LENGTH_MAX));
     }
 

@@ -205,9 +205,7 @@ final class DeletionExecutor {
                                 && group.pushSequence() <= deletion.id(),
                         group -> {
                             if (permissions.isAllowed(Permission.DELETE, group.key())) {
-                                trashAndRemove(group);
-                                runRetention.onBulkDeleted(
-                                        group, Optional.of(deletion.selector()), permissions, result.id());
+                                deleteInBulk(group, Optional.of(deletion.selector()), permissions);
                             }
                         });
         enforceTrashLimit(deletion.partialResult().deletedGroups());
@@ -264,9 +262,14 @@ final class DeletionExecutor {
     private void deleteUnlessPushedSince(GroupingKey key) {
         Group group = delta.group(key);
         if (group != null && group.pushSequence() <= result.id()) {
-            trashAndRemove(group);
-            runRetention.onBulkDeleted(group, Optional.empty(), caller.permissions(), result.id());
+            deleteInBulk(group, Optional.empty(), caller.permissions());
         }
+    }
+
+    private void deleteInBulk(Group group, Optional<GroupSelector> selector, Permissions permissions) {
+        boolean keepsRuns = runRetention.keepRunsOfBulkDeleted(group, selector);
+        trashAndRemove(group);
+        runRetention.onBulkDeleted(group.key(), keepsRuns, selector, permissions, result.id());
     }
 
     private void retire(GroupingKey key) {

@@ -2,8 +2,10 @@ package dev.quorumgate.state.apply;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.DeletionKind;
+import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.HistoryDelta;
 import dev.quorumgate.state.entry.EntryContext;
+import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.runs.JobRunCounters;
@@ -16,6 +18,7 @@ import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.DeletedGroup.RunLocation;
 import dev.quorumgate.state.view.DeletedGroup.UndoState;
 import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.LastSuccess;
 import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
@@ -46,7 +49,7 @@ record RunRetention(EntryContext entry) {
         }
         Group tombstone = history.findTombstone(key);
         if (stored != null) {
-            keepRuns(withLatestResults(stored), DeletionKind.BY_PATH);
+            keepRuns(stored, DeletionKind.BY_PATH);
         } else if (tombstone != null && tombstone.isExpired()) {
             keepRuns(tombstone, DeletionKind.BY_PATH);
         }
@@ -56,16 +59,23 @@ record RunRetention(EntryContext entry) {
     }
 
     /**
-     * Keeps a deleted group's runs in a tombstone. Pushgateway users delete a group to clear its rejected push, so that
+     * Returns the runs that outlive a deleted group. Pushgateway users delete a group to clear its rejected push, so that
      * failure remains only in a job that sends pings.
      */
+    private RunHistory runsToKeep(Group group) {
+        RunHistory all = entry.history().runsOf(group);
+        RunHistory runs = sendsPings(group.key().job(), group) ? all : all.withoutLatestRefusals();
+        return group.families().size() == 0
+                ? runs
+                : withLatestResults(group.toBuilder().runs(runs).build()).runs();
+    }
+
     private void keepRuns(Group group, DeletionKind kind) {
         HistoryDelta history = entry.history();
-        RunHistory runs = history.runsOf(group);
+        RunHistory runs = runsToKeep(group);
         RefusedGroups.Entry refused = history.refusals().byKey().get(group.key());
-        if (!sendsPings(group.key().job(), group)) {
-            runs = runs.withoutLatestRefusals();
-        } else if (refused != null
+        if (sendsPings(group.key().job(), group)
+                && refused != null
                 && refused.refusal().kind() == Run.Kind.REFUSED
                 && !refused.isExpired(entry.timeNanos())) {
             runs = runs.with(refused.refusal());
@@ -119,26 +129,39 @@ record RunRetention(EntryContext entry) {
     }
 
     /**
-     * Updates the run history for a deletion by selector or key list, after which the group is no longer expected to
-     * run. If the job has no stored groups left, the same applies to the job's group tombstones that the deletion
-     * selects. Only a job that may be failing keeps its runs.
+     * Keeps the runs of a group that is about to be deleted by a selector or key list, and returns whether it did. A
+     * wipe keeps none, nor does a job that only pushes and cannot be failing.
      *
      * @param selector the deletion's selector, or empty for a key list
+     */
+    boolean keepRunsOfBulkDeleted(Group group, Optional<GroupSelector> selector) {
+        boolean keepsRuns = entry.format().keepsRunsOfDeletedGroups()
+                && !selector.equals(Optional.of(GroupSelector.ALL))
+                && !(entry.history().runCounters().forJob(group.key().job()).equals(JobRunCounters.EMPTY)
+                        && runsToKeep(group).isEmpty());
+        if (keepsRuns) {
+            keepRuns(group, DeletionKind.BY_SELECTOR);
+        }
+        return keepsRuns;
+    }
+
+    /**
+     * Updates the run history after a deletion by selector or key list, after which the group is no longer expected to
+     * run. If the job has no stored groups left, the same applies to the job's group tombstones that the deletion
+     * selects.
+     *
      * @param deletionId the deletion ID under which the tombstones are moved to the trash
      */
-    void onBulkDeleted(Group group, Optional<GroupSelector> selector, Permissions permissions, long deletionId) {
+    void onBulkDeleted(
+            GroupingKey key,
+            boolean keepsRuns,
+            Optional<GroupSelector> selector,
+            Permissions permissions,
+            long deletionId) {
         HistoryDelta history = entry.history();
-        String job = group.key().job();
-        JobRunCounters counters = history.runCounters().forJob(job);
-        boolean keepsRuns = entry.format().keepsRunsOfDeletedGroups()
-                && !selector.equals(Optional.of(GroupSelector.ALL)) // a wipe
-                && (counters.failedAtNanos() != 0
-                        || !counters.pendingRuns().isEmpty()
-                        || group.runs().isFailedOrUnfinished());
-        if (keepsRuns) {
-            keepRuns(withLatestResults(group), DeletionKind.BY_SELECTOR);
-        } else {
-            history.removeTombstone(group.key());
+        String job = key.job();
+        if (!keepsRuns) {
+            history.removeTombstone(key);
         }
         if (!StateView.hasJob(entry.groups().byKey(), job)) {
             for (Group tombstone : history.findDeletableTombstones(job, permissions)) {
@@ -230,19 +253,51 @@ record RunRetention(EntryContext entry) {
         if (history.runCounters().forJob(job).jobWideSettings().isPresent()
                 && !StateView.hasJob(entry.groups().byKey(), job)
                 && !(entry.format().keepsAllGroupTombstones()
-                        && StateView.hasJob(history.tombstones().byKey(), job))) {
+                        && !history.tombstones().tombstonesForJob(job).stream().allMatch(Group::isDeletedBySelector))) {
             history.updateRunCounters(job, counters -> counters.with(Optional.empty()));
         }
     }
 
     /** Returns the group with the results that only its metrics show recorded in its run history. */
-    Group withLatestResults(Group group) {
+    Group withLatestResults(Group stored) {
+        Group group = entry.format().keepsRunsOfDeletedGroups() ? withMetCondition(stored) : stored;
         return entry.groups()
                 .rules()
                 .document()
                 .findSetting(group.key(), Rule::lastSuccess, entry.groups().matcher())
                 .map(gauge -> LastSuccess.saveInRunHistory(group, gauge))
                 .orElseGet(() -> withLastPushRecorded(group));
+    }
+
+    /** Records a failure condition that no push has evaluated, because its rule is newer or the group was imported. */
+    private Group withMetCondition(Group group) {
+        GroupsDelta groups = entry.groups();
+        List<FailureCondition> conditions =
+                groups.rules().document().failureConditionsOf(group.key(), groups.matcher());
+        if (conditions.isEmpty()
+                || group.runs().lastPushFailure().isPresent()
+                || group.hasExports()
+                || groups.aggregationOfTotals(group.key()).isPresent()) {
+            return group;
+        }
+        for (FailureCondition condition : conditions) {
+            GroupFamily tested = group.familyTestedBy(condition);
+            if (tested == null) {
+                continue;
+            }
+            entry.workMeter().spendExempt(tested.metricCount() + condition.workToMatch(tested.family()), 0);
+            Optional<FailureCondition.Match> match = condition.findFirstMatch(tested.family());
+            if (match.isPresent()) {
+                Run failure = Run.ofPush(
+                        Run.Kind.CONDITION_MET,
+                        group.metricsPushNanos(),
+                        match.get().value(),
+                        condition.text(),
+                        "");
+                return group.toBuilder().runs(group.runs().with(failure)).build();
+            }
+        }
+        return group;
     }
 
     /**

@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
 final class ProcessProgress {
     /** Matches the metrics of runtimes and SDKs, which change even while a process hangs. Part of the log format. */
     private static final Pattern RUNTIME_METRIC = Pattern.compile(
-            "(jvm|go|nodejs|v8js|cpython|dotnet|runtime|system|otel|otlp)[_.]|process[_.](cpu|memory|runtime|uptime|thread|open|files|context|disk|network|paging)|queueSize|processed(Spans|Logs)");
+            "(jvm|go|nodejs|v8js|cpython|dotnet|otel|otlp)_|queueSize|processed(Spans|Logs)"
+                    + "|(process|system)_(cpu|memory|runtime|uptime|thread|open_file|files_open|filesystem|context_switch|disk|network|paging|swap|load_average|process_count)");
 
     private boolean hasProgressed;
 

@@ -7,6 +7,7 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.DeletionKind;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.PushTimeGauges;
+import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.runs.PingHistory;
@@ -95,6 +96,11 @@ public record Group(
                 : families.get(name);
     }
 
+    public @Nullable GroupFamily familyTestedBy(FailureCondition condition) {
+        GroupFamily exactMatch = families.get(condition.metric());
+        return exactMatch != null ? exactMatch : families.get(condition.distributionName());
+    }
+
     /** Returns the metrics of the named family, which must exist in this group. */
     public MetricFamily metrics(String name) {
         if (name.equals(PushTimeGauges.PUSH_TIME.name())) {
@@ -136,11 +142,11 @@ public record Group(
     }
 
     /**
-     * Returns whether this group tombstone is still expected to run. Job-wide settings alone do not make a group that
-     * deleted itself expected.
+     * Returns whether this group tombstone is still expected to run, whatever the rules say. Job-wide settings alone do
+     * not make a group that deleted itself expected.
      */
     public boolean isStillExpected() {
-        return isExpired || runs.pingSettings().isPresent();
+        return isExpired || (runs.pingSettings().isPresent() && !isDeletedBySelector());
     }
 
     /** Returns whether this group tombstone's failures still count. Before log format 13, a deletion cleared them. */

@@ -155,7 +155,7 @@ public final class StoreLoader {
                     rules = RulesRecord.parseFrom(records.value()).getDocument().getText();
                 } else if (key[0] == StoreKeys.GROUP_TOMBSTONE) {
                     Optional.of(readGroupTombstone())
-                            .filter(Group::isStillExpected)
+                            .filter(group -> group.isStillExpected() || group.retainsFailures())
                             .ifPresent(tombstones::add);
                 } else if (key[0] == StoreKeys.RUN_COUNTERS) {
                     RunRecords.decodeRunCounters(records.value())

@@ -66,6 +66,16 @@ class ChangingLabelsTest {
     }
 
     @Test
+    void rejectedPushOfOldRunEndsAfterDayWithoutSchedule() throws IOException {
+        scene.backdate("40H").put("/metrics/job/a/id/old", "m 1\n");
+        scene.backdate("39H59M").put("/metrics/job/a/id/old", "m one\n");
+        assertThat(alerts()).hasSize(1);
+
+        pushRunsWithRandomIds("", 30, 0);
+        assertThat(alerts()).isEmpty();
+    }
+
+    @Test
     void oldRunsHideNeitherStoppedHostNorOtherTeam() throws IOException {
         server.applyRules(RULE.formatted(""));
         pushRunsWithRandomIds("/team/x", RelevantGroupSelector.OVERDUE_MAX + 200, 10);
@@ -88,6 +98,7 @@ class ChangingLabelsTest {
         agent/x/build/HOUR ._._X___; agent/y/build/HOUR _._._...             | agent, build
         instance/db-1 ....____; instance/db-2 ........                       |
         instance/db-1 _______X; instance/db-2 _______.                       |
+        env/prod ___.____; env/staging ___.____                              |
         env/prod ...X____; env/staging ____....                              |
         """)
     void alertNamesLabelOnlyIfMergingHidesNoOtherWork(String senders, String labels) throws IOException {

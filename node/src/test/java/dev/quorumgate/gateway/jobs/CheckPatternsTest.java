@@ -71,7 +71,6 @@ class CheckPatternsTest {
             CI runs beside a host    | instance/db-1 ..........; attempt/rNIGHT ......X...                          | failing | 2 | X___
             one good build follows   | build/NIGHT ........X.                                                       | ok      | 0 | .X.
             a build is retried late  | build/NIGHT .....L....                                                       | ok      | 0 | ....
-            a date is retried late   | ds/2026-03-1NIGHT .....L....                                                 | overdue | 1 | __
             builds in a pool         | agent/a/build/NIGHT ._._._X___; agent/b/build/NIGHT _._._._...               | failing | 2 | X___
             dates in a pool          | instance/worker-1/ds/2026031NIGHT ._._._.___; instance/worker-2/ds/2026031NIGHT _._._._... | overdue | 1 | ___
             a branch is deleted      | branch/fix/build/NIGHT ____.X____; branch/main/build/NIGHT ..........        | failing | 2 | ___

@@ -6,9 +6,11 @@ import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that deleting a group removes its metrics, but neither its runs nor its failures. */
@@ -92,11 +94,19 @@ class DeletedRunsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"failed_when: 'done < 5'", "last_success: done, expected_every: 1h"})
-    void pushedFailureOutlivesGroup(String setting) throws IOException {
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "failed_when: 'done < 5' |" + BY_PATH,
+                "failed_when: 'done < 5' |" + BY_SELECTOR,
+                "last_success: done, expected_every: 1h |" + BY_PATH,
+                "last_success: done, expected_every: 1h |" + BY_SELECTOR
+            })
+    void failureThatOnlyMetricsShowOutlivesGroup(String setting, String deletion) throws IOException {
+        scene.backdate("3M").put(BY_PATH, "done 1\n");
         server.applyRules("rules: [{match: '{}', " + setting + "}]");
-        scene.backdate("2M").put(BY_PATH, "done 1\n");
-        server.delete(BY_PATH);
+        scene.backdate("2M").put(BY_PATH, "done one\n");
+        server.delete(deletion);
         assertThat(scene.jobStates()).singleElement().asString().startsWith("a failing, condition");
 
         scene.backdate("1M").post(BY_PATH, "done " + Instant.now().getEpochSecond() + "\n");
@@ -104,9 +114,14 @@ class DeletedRunsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void deletionClearsRejectedPushOnlyWithoutPings(boolean sendsPings) throws IOException {
-        for (String job : new String[] {"stored", "first"}) {
+    @CsvSource({
+        "false, /metrics/job/%s",
+        "true, /metrics/job/%s",
+        "false, /api/v2/groups?match=job=%%22%s%%22",
+        "true, /api/v2/groups?match=job=%%22%s%%22"
+    })
+    void deletionClearsRejectedPushOnlyWithoutPings(boolean sendsPings, String deletion) throws IOException {
+        for (String job : sendsPings ? List.of("stored", "first") : List.of("stored")) {
             if (job.equals("stored")) {
                 scene.backdate("4M").put("/metrics/job/" + job, "m 1\n");
             }
@@ -114,7 +129,7 @@ class DeletedRunsTest {
             if (sendsPings) {
                 scene.backdate("2M").get("/ping/job/" + job);
             }
-            server.delete("/metrics/job/" + job);
+            server.delete(deletion.formatted(job));
         }
 
         assertThat(scene.scrapeSamples("quorumgate_job_problem")).hasSize(sendsPings ? 2 : 0);

@@ -11,7 +11,8 @@ import dev.quorumgate.state.command.LogFormat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that the upgrade to log format 13 brings back no failure or check that a deletion had ended. */
 class UpgradedFailuresTest {
@@ -28,10 +29,12 @@ class UpgradedFailuresTest {
                 .alerts();
     }
 
-    @Test
-    void onlyDeletionsAfterUpgradeKeepFailure() {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "each_group: true"})
+    void onlyDeletionsAfterUpgradeKeepFailure(String setting) {
         replica.useFormat(LogFormat.CORRECTED_COUNTS);
-        replica.run(TestRules.set("rules: [{match: '{}', failed_when: 'ok == 0', expected_every: 1h}]"));
+        replica.run(
+                TestRules.set("rules: [{match: '{}', failed_when: 'ok == 0', expected_every: 1h, " + setting + "}]"));
         replica.run(TestRules.put(KEY, "ok 0\n"));
         replica.run(new Command.Delete(KEY));
         replica.advanceTime(Duration.ofHours(5));

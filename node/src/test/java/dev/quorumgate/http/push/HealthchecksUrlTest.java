@@ -44,6 +44,7 @@ class HealthchecksUrlTest {
         KEY + "/db-backup, %0D, db-backup",
         "-_OOd6xF4MMNuCEnzTU01w/backup, /0, backup",
         "job/" + KEY + "/db-backup, /0, db-backup",
+        "job/" + KEY + "/db-backup, '', db-backup",
         "job/p7mhd0x2kq9vbn4wz8rt1c/backup, /0, backup"
     })
     void recordsStartFailureAndSuccessInOneCheck(String path, String success, String job) throws IOException {
@@ -81,7 +82,15 @@ class HealthchecksUrlTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"nightly-database-dumps", "NightlyDatabaseBackups", "DB_BACKUP_PROD_NIGHT01"})
+    @ValueSource(
+            strings = {
+                "nightly-database-dumps",
+                "NightlyDatabaseBackups",
+                "DB_BACKUP_PROD_NIGHT01",
+                "nightly-DB-backup-prod",
+                "elasticsearchsnapshots",
+                "nightlyDBBackupForProd"
+            })
     void jobNameOfTheLengthOfAKeyKeepsItsLabel(String job) throws IOException {
         assertThat(job).hasSameSizeAs(KEY);
         server.get("/ping/job/" + job + "/shard/1");

@@ -168,7 +168,9 @@ class PingUrlSyntaxTest {
             /db1/1                             | /db1/1                       | /db1/0
             /host/FAILED                       | /host/FAILED                 | /host/0
             /instance/start                    | /instance/start              | /instance/0
-            /my-label/x/1                      | my-label                     | /0
+            /main/failure                      | /main/failure                | /main/success
+            ?run_labels=/aborted               | run_labels=/aborted          | ?run_labels=/success
+            ?grace=1h/                         | grace=1h/                    | ?grace=1h/0
             """)
     void unreadableResultIsFailureUntilSendersNextSuccess(String urlSuffix, String text, String success)
             throws IOException {
