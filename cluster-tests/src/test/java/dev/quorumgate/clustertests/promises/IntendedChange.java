@@ -1,5 +1,7 @@
 package dev.quorumgate.clustertests.promises;
 
+import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The intended incompatibilities with the previous release. Each has an upgrade step in the changelog. */
@@ -8,7 +10,22 @@ enum IntendedChange {
     UTF_16_WITHOUT_BYTE_ORDER_MARK,
 
     /** Rules that merely lacked the access section or an aggregation rule opened the gateway, or overwrote totals. */
-    RULES_OMIT_PROTECTION;
+    RULES_OMIT_PROTECTION,
+
+    /** A ping with a misplaced or unknown result counted as a success. */
+    UNREADABLE_PING_RESULT,
+
+    /** A deletion cleared a failure, and a failed check showed another check's last success. */
+    ONLY_OWN_SUCCESS_COUNTS;
+
+    private static final Pattern PING_WITH_UNCLEAR_RESULT = Pattern.compile("/ping/job/\\w+\\S*("
+            + "/(status|state|result|rc|fail|db1)/[^/?\\s]+/?([?\\s]|$)"
+            + "|/\\w+/(start|fail|failed|FAILED|KILL)/?([?\\s]|$)"
+            + "|[?&](status|state|result|s|status_code|exit_code|rc)="
+            + "|\\?\\S*/)");
+
+    private static final Set<String> FIELDS_OF_HEALTHY_JOB =
+            Set.of(".jobs[].last_success_time as string", ".jobs[].suggested_rule as string");
 
     static boolean explains(ComparisonStep step) {
         return Stream.of(values()).anyMatch(change -> change.appliesTo(step));
@@ -22,6 +39,13 @@ enum IntendedChange {
                         && step.action().toString().contains("\\x00");
             case RULES_OMIT_PROTECTION ->
                 step.current().code() == 6 && step.current().text().contains("the new rules omit a protection");
+            case UNREADABLE_PING_RESULT ->
+                step.older().hasSameStatus(step.current())
+                        && PING_WITH_UNCLEAR_RESULT
+                                .matcher(step.action().toString())
+                                .find();
+            case ONLY_OWN_SUCCESS_COUNTS ->
+                step.hasSameStatusAndSeries() && FIELDS_OF_HEALTHY_JOB.containsAll(step.missingFields());
         };
     }
 }

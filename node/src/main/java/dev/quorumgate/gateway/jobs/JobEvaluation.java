@@ -133,7 +133,9 @@ final class JobEvaluation {
     }
 
     Optional<Job.FlappingCheck> detectFlapping(CheckRuns check) {
-        return failures.containsKey(check) ? Optional.empty() : ActiveFailures.detectFlapping(check);
+        return failures.containsKey(check) || !isListed(check)
+                ? Optional.empty()
+                : ActiveFailures.detectFlapping(check);
     }
 
     Optional<ExpectedRun> expectedRunOf(CheckRuns check) {
