@@ -22,9 +22,10 @@ final class ChangingLabels {
     private static final int COMPARED_MAX = 20;
     private static final int ENVIRONMENTS_MAX = 5;
 
-    /** The labels whose values are never runs of one check. */
-    private static final Set<String> FIXED_LABELS = Set.of(
-            AlertLabels.TEAM, "stage", "env", "environment", "deployment_environment", "deployment_environment_name");
+    // Merging the values of these labels would let one owner or environment hide another.
+    private static final Set<String> OWNER_LABELS = Set.of(AlertLabels.TEAM, "project");
+    private static final Set<String> ENVIRONMENT_LABELS =
+            Set.of("stage", "env", "environment", "deployment_environment", "deployment_environment_name");
 
     private final JobEvaluation evaluation;
 
@@ -53,8 +54,9 @@ final class ChangingLabels {
                         .add(label.value())));
         // Many values of an environment label are previews.
         values.entrySet()
-                .removeIf(label -> FIXED_LABELS.contains(label.getKey())
-                        && label.getValue().size() <= ENVIRONMENTS_MAX);
+                .removeIf(label -> OWNER_LABELS.contains(label.getKey())
+                        || (ENVIRONMENT_LABELS.contains(label.getKey())
+                                && label.getValue().size() <= ENVIRONMENTS_MAX));
         int most = values.values().stream().mapToInt(Set::size).max().orElse(0);
         return most < 2
                 ? List.of()
@@ -125,7 +127,7 @@ final class ChangingLabels {
                 .filter(value -> value.contains("-*"))
                 .distinct()
                 .count();
-        return names.stream().noneMatch(FIXED_LABELS::contains)
+        return names.stream().noneMatch(name -> OWNER_LABELS.contains(name) || ENVIRONMENT_LABELS.contains(name))
                 && podNames < 2
                 && recurring.stream()
                         .allMatch(each -> each.policy()

@@ -57,7 +57,7 @@ public final class JobSettingsParser {
         boolean hasFailedSchedule = schedule.isEmpty() && !errors.isEmpty();
         reportMisspelled("timezone");
         String scheduleError = hasFailedSchedule ? String.join("; ", errors) : "";
-        reportMisspelled("max_duration", "run_labels", "fail_after");
+        reportMisspelled("grace", "max_duration", "run_labels", "fail_after");
         JobSettings settings = new JobSettings(
                 clearsEarlier,
                 schedule,

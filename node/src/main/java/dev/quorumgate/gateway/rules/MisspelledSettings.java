@@ -58,6 +58,8 @@ final class MisspelledSettings {
                         || letters.equals("timezone")
                         || (SpellingSuggestions.isNear(letters, "timezone", 2)
                                 && RuleValueParser.findZoneId(value).isPresent());
+            case "grace" ->
+                SpellingSuggestions.isNear(letters, "grace", 2) && letters.startsWith("g") && isDuration(value);
             case "max_duration" -> letters.equals("maxduration") || letters.equals("maxruntime");
             case "run_labels" -> letters.equals("runlabels") || letters.equals("runlabel");
             case "fail_after" -> letters.equals("failafter");

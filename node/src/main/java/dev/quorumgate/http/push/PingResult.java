@@ -39,6 +39,8 @@ record PingResult(Command.Signal signal, int exitCode, String reason) {
 
     private static final Pattern EXIT_CODE_NAME = Pattern.compile("(?i)rc|exit([-_]?(code|status))?");
     private static final Pattern STATUS_NAME = Pattern.compile("(?i)s|status([-_]?code)?");
+    private static final Pattern RESULT_NAME =
+            Pattern.compile("(?i)state|result|outcome|conclusion|(job|build)[-_]?(status|result)");
     private static final Pattern HTTP_SUCCESS = Pattern.compile("[23]0\\d");
     private static final Pattern LONG_NUMBER = Pattern.compile("\\d{4,}");
 
@@ -107,7 +109,7 @@ record PingResult(Command.Signal signal, int exitCode, String reason) {
                     ? Optional.of(SUCCESS)
                     : parseStatusOrExitCode(value)
                             .filter(unused -> !LONG_NUMBER.matcher(value).matches());
-        } else if (name.equalsIgnoreCase("state") || name.equalsIgnoreCase("result")) {
+        } else if (RESULT_NAME.matcher(name).matches()) {
             result = value.equals("0") || COMMON_SIGNAL.matcher(value).matches()
                     ? parseExitCode(value)
                     : parseStatusWord(value);

@@ -99,6 +99,7 @@ class ChangingLabelsTest {
         instance/db-1 ....____; instance/db-2 ........                       |
         instance/db-1 _______X; instance/db-2 _______.                       |
         env/prod ___.____; env/staging ___.____                              |
+        project/a ..X_____; project/b _____...                               |
         env/prod ...X____; env/staging ____....                              |
         """)
     void alertNamesLabelOnlyIfMergingHidesNoOtherWork(String senders, String labels) throws IOException {

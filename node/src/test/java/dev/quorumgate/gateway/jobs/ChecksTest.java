@@ -204,6 +204,12 @@ class ChecksTest {
     }
 
     @Test
+    void warnsAboutMisspelledGrace() throws IOException {
+        assertThat(server.get("/ping/job/a?expected_every=1d&garce=5m").text())
+                .contains("write grace instead of garce");
+    }
+
+    @Test
     void warnsAboutMisspelledRunLabel() throws IOException {
         assertThat(server.get("/ping/job/a/instance/x?run_labels=instnace").text())
                 .contains("warning: run_labels names no label");

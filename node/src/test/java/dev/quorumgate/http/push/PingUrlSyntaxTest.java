@@ -86,6 +86,8 @@ class PingUrlSyntaxTest {
         "?expected_every=1d/success, ok",
         "?expected_every=1d/cancelled, failed",
         "?exitCode=1, failed",
+        "?conclusion=failure, failed",
+        "?build_status=FAILURE, failed",
         "/0?status=aborted, ok",
         "/0?exit_code=, ok",
         "/fail?exit_code=, failed",
