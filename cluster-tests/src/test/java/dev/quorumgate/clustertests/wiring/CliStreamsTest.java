@@ -174,7 +174,7 @@ class CliStreamsTest {
             quorumgate backup save - >/dev/full                             ; 1 ; No space left
             quorumgate backup save /dev/fd/1 --overwrite >out               ; 6 ; not a regular file
             quorumgate group list --endpoints "" | grep -c large            ; 0 ; 1
-            EDITOR='kill -INT $PPID $$ && quorumgate rules get >/dev/null && printf \\# >>'  quorumgate rules edit --yes; 0 ; applied
+            EDITOR='kill -INT $PPID $$ && /proc/$PPID/exe -version 2>/dev/null && printf \\# >>'  quorumgate rules edit --yes; 0 ; applied
             """)
     void reportsWhatHappenedToTheOutput(String line, int exitCode, String output) throws Exception {
         Cli.Result result = runInDirectory(cli, line);
