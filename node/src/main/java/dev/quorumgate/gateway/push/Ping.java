@@ -22,10 +22,10 @@ import java.util.regex.Pattern;
  * @param host the host name to display, or empty if the client sent none
  * @param message the run output to use if the ping has no body; may be empty
  * @param settingsError which of the client's settings were ignored and why, or empty if all are valid
- * @param failureReason why an unreadable result counts as a failure, and how to write it, in at most 300 characters;
- *     empty if the result is readable. If it is set, the signal is {@code FAIL}
  * @param scheduleError the part of {@code settingsError} that explains why the ping's attempt to state a schedule
  *     failed; empty if the ping states one, or does not try to
+ * @param failureReason why an unreadable result counts as a failure, and how to write it, in at most 300 characters;
+ *     empty if the result is readable. If it is set, the signal is {@code FAIL}
  */
 public record Ping(
         GroupingKey key,
@@ -36,8 +36,8 @@ public record Ping(
         String message,
         JobSettings settings,
         String settingsError,
-        String failureReason,
-        String scheduleError) {
+        String scheduleError,
+        String failureReason) {
     /** Matches terminal color codes, and control characters other than tab and line feed. */
     private static final Pattern UNPRINTABLE = Pattern.compile("\\e\\[[0-9;?]{0,32}[A-Za-z]|[\\p{Cc}&&[^\\t\\n]]");
 

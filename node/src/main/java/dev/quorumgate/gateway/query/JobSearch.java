@@ -144,12 +144,7 @@ public final class JobSearch {
             return List.of();
         }
         return Stream.concat(
-                        Stream.of(
-                                        runs.pings().finishedRuns(),
-                                        runs.pushes(),
-                                        runs.processes().runs())
-                                .flatMap(List::stream)
-                                .map(Run::host),
+                        runs.allRuns().map(Run::host),
                         runs.pings().openStarts().stream().map(PingHistory.Start::host))
                 .filter(host -> !host.isEmpty())
                 .distinct()

@@ -18,8 +18,17 @@ final class MisspelledSettings {
     private static final Set<String> INTERVAL_NAMES =
             Set.of("interval", "period", "frequency", "expect", "expected", "expectedinterval", "expectedperiod");
     private static final Set<String> EVERY_NAMES = Set.of("every", "runevery", "runsevery");
-    private static final Set<String> SCHEDULE_NAMES =
-            Set.of("cron", "crontab", "cronexpr", "cronexpression", "cronschedule", "schedules", "sched", "oncalendar");
+    // "&amp;schedule" comes from a URL in HTML.
+    private static final Set<String> SCHEDULE_NAMES = Set.of(
+            "cron",
+            "crontab",
+            "cronexpr",
+            "cronexpression",
+            "cronschedule",
+            "schedules",
+            "sched",
+            "oncalendar",
+            "ampschedule");
     private static final Pattern SCHEDULE_VALUE =
             Pattern.compile("(?s)@.+|(hour|dai|week|month|year)ly|.*(\\*|\\d:\\d\\d).*");
 
@@ -47,11 +56,11 @@ final class MisspelledSettings {
                         || (SpellingSuggestions.isNear(letters, "expectedevery", 3) && isDuration(value))
                         || EVERY_NAMES.contains(letters)
                         || (INTERVAL_NAMES.contains(letters) && isDuration(value));
-            // Longer words, such as scheduler and reschedule, are no typos. "&amp;" comes from a URL in HTML.
+            // Longer words, such as scheduler and reschedule, are no typos.
             case "schedule" ->
                 letters.equals("schedule")
                         || (SpellingSuggestions.isNear(letters, "schedule", 2) && !letters.contains("schedule"))
-                        || ((SCHEDULE_NAMES.contains(letters) || letters.equals("ampschedule"))
+                        || (SCHEDULE_NAMES.contains(letters)
                                 && SCHEDULE_VALUE.matcher(value).matches());
             case "timezone" ->
                 letters.equals("tz")

@@ -39,8 +39,8 @@ final class PingParser {
                         firstValue(query, "msg"),
                         parsed.settings(),
                         ControlCharacters.escape(parsed.error()),
-                        result.reason(),
-                        ControlCharacters.escape(parsed.scheduleError())),
+                        ControlCharacters.escape(parsed.scheduleError()),
+                        result.reason()),
                 result.isReadable()
                         ? checkRunLabels(path.key(), parsed.settings())
                         : Optional.of("this ping counts as a failure: " + result.reason()));

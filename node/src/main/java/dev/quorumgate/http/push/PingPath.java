@@ -83,11 +83,11 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
 
     /** Detects a Healthchecks client whose base URL is {@code /ping/job}. Its slug would be read as a label name. */
     private static boolean hasPingKeyAsJob(List<String> segments) {
-        boolean hasSlug = segments.size() == 3
+        boolean endsAfterSlug = segments.size() == 3
                 ? PingResult.parseSuffix(segments.get(2)).isEmpty()
                 : segments.size() == 4
                         && PingResult.parseHealthchecksSuffix(segments.get(3)).isPresent();
-        return hasSlug
+        return endsAfterSlug
                 && segments.get(0).equals(GroupingKey.JOB)
                 && PING_KEY.matcher(segments.get(1)).matches()
                 && !WORDS.matcher(segments.get(1)).matches();

@@ -70,8 +70,8 @@ record PingResult(Command.Signal signal, int exitCode, String reason) {
     /** Returns the failure for a last label that may be meant as a result. */
     static PingResult misplaced(String text) {
         return failure(
-                "cannot tell whether " + quote(text)
-                        + " is a label or a result; write /NAME/VALUE for each label, and then /start, /0, /fail or the exit code");
+                "the path ends in " + quote(text)
+                        + ", which may be a label or a result; write /NAME/VALUE for each label, and then /start, /0, /fail or the exit code");
     }
 
     private static String quote(String text) {

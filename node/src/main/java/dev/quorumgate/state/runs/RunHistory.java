@@ -117,6 +117,11 @@ public record RunHistory(
         return new RunHistory(pings, pushes, pushTimes, processes, warnings, next, deletion);
     }
 
+    /** Returns the finished runs recorded from pings, pushes and exports, in that order. */
+    public Stream<Run> allRuns() {
+        return Stream.of(pings.finishedRuns(), pushes, processes.runs()).flatMap(List::stream);
+    }
+
     /** Returns the total number of finished runs recorded from pings, pushes and exports. */
     public int runCount() {
         return pings.finishedRuns().size() + pushes.size() + processes.runs().size();

@@ -23,7 +23,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Converts a group from a backup into push requests. A large group needs several requests, because aggregated totals
@@ -159,11 +158,8 @@ final class GroupSplitter {
                 context.savedAtNanos(),
                 times,
                 gauges,
-                Stream.of(
-                                group.runs().pings().finishedRuns(),
-                                group.runs().pushes(),
-                                group.runs().processes().runs())
-                        .flatMap(List::stream)
+                group.runs()
+                        .allRuns()
                         .map(run -> new GroupBackupState.SavedRun(
                                 run.kind().code(),
                                 run.timeNanos(),
