@@ -384,6 +384,18 @@ tests:
         eval_time: 80m
         exp_samples:
           - {labels: 'ALERTS{alertname="QuorumgateNoMemory", alertstate="firing", severity="critical", job="quorumgate-nodes", member="n3"}', value: 1}
+  - name: a node has raised the alarm senders_full
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_alarm{job="quorumgate-nodes", instance="n1", kind="senders_full", member="n3"}', values: '_x30 1x70'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 29m, exp_samples: []}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 80m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="QuorumgateSendersFull", alertstate="firing", severity="critical", job="quorumgate-nodes"}', value: 1}
   - name: a node has raised the alarm diverged
     interval: 1m
     input_series:

@@ -160,6 +160,13 @@ groups:
           summary: Member {{ $labels.member }} is low on memory.
           description: More than 80% of the heap is in use. Pushes return 507, and jobs that do not retry lose their metrics. Scrapes and deletions still work.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateNoMemory.md'
+      - alert: QuorumgateSendersFull
+        expr: max by (job) (quorumgate_alarm{kind="senders_full"}) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: Quorumgate has no memory for more OTLP processes.
+          description: Exports of new processes return 503, and those that exit before a retry succeeds lose their metrics. Running processes, deltas and pushes are unaffected.
+          runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateSendersFull.md'
       - alert: QuorumgateDiverged
         expr: max by (job, member) (quorumgate_alarm{kind="diverged"}) == 1
         labels: {severity: critical}

@@ -73,10 +73,11 @@ prepare() {
   say "preparing fast starts of commands"
   train_verb 120 || die "$failure" # a command that times out on a busy machine may exit before its cache is written
   ((java_version >= 25)) || [[ ${QUORUMGATE_CLASS_ARCHIVE:-} == true ]] || return 0
-  QUORUMGATE_PROFILE=throughput options node
+  is_batch=yes QUORUMGATE_PROFILE=throughput options node
   find_archive node
   say "training the AOT cache of a node; this takes a minute or two, and longer on a busy machine"
   train_node $((java_version < 25 ? 0 : 6)) || die "$failure" # a longer run makes the cache larger, and all of it stays in memory
+  touch -r "$jar" "$archive" # for has_trained_cache
 }
 
 # Sets $jvm to the options for a kind of start, with its cache if there is one. A command makes its own at the first use. A node

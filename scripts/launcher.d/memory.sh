@@ -2,29 +2,42 @@
 # Fits the heap to the memory. It adds to $jvm what the options in $given leave open.
 maxima='-Xmx|MaxHeapSize|MaxRAM|RAMPercentage'
 
-# Sets $memory to the MiB that this process may use: those of the machine, or the lowest limit of its control groups; 0 if unknown.
-# Sets $is_own if that limit is the one of its own group, and not one that it shares with other groups.
-find_memory() {
-  local controllers path file limit is_nearest
-  memory=0 is_own=
-  [[ -r /proc/meminfo && -r /proc/self/cgroup ]] && read -r _ memory _ </proc/meminfo || return 0
-  memory=$((memory * 1024))
+# Sets $control_groups to the folders of this process's control group for a controller, followed by those of its ancestors.
+find_control_groups() {
+  local controllers path
+  control_groups=()
+  [[ -r /proc/self/cgroup ]] || return 0
   while IFS=: read -r _ controllers path; do
-    [[ -z $controllers || $controllers == memory ]] || continue
-    path=/sys/fs/cgroup/$controllers$path is_nearest=yes
+    [[ -z $controllers || ,$controllers, == *,"$1",* ]] || continue
+    path=/sys/fs/cgroup/$controllers$path
     while [[ $path == /sys/fs/cgroup* ]]; do
-      for file in "$path"/memory.{max,limit_in_bytes}; do
-        [[ -r $file ]] && read -r limit <"$file" || continue
-        if [[ $limit =~ ^[1-9][0-9]*$ ]] && ((limit < memory)); then
-          memory=$limit is_own=$is_nearest
-        fi
-        is_nearest=
-      done
+      control_groups+=("$path")
       path=${path%/*}
     done
   done </proc/self/cgroup
+}
+
+# Sets $memory to the MiB that this process may use: those of the machine, or the lowest limit of its control groups; 0 if unknown.
+# Sets $is_own if that limit is the one of its own group, and not one that it shares with other groups.
+find_memory() {
+  local folder file limit is_nearest=yes
+  memory=0 is_own=
+  [[ -r /proc/meminfo && -r /proc/self/cgroup ]] && read -r _ memory _ </proc/meminfo || return 0
+  memory=$((memory * 1024))
+  find_control_groups memory
+  for folder in "${control_groups[@]}"; do
+    for file in "$folder"/memory.{max,limit_in_bytes}; do
+      [[ -r $file ]] && read -r limit <"$file" || continue
+      if [[ $limit =~ ^[1-9][0-9]*$ ]] && ((limit < memory)); then
+        memory=$limit is_own=$is_nearest
+      fi
+      is_nearest=
+    done
+  done
   memory=$((memory >> 20))
 }
+
+is_memory_small() { ((memory > 0 && memory < 500)); }
 
 # Prints the size in the last given option that has one of these names, in whole MiB; 0 if there is none.
 given_mebibytes() {
@@ -42,7 +55,7 @@ given_heap() { given_mebibytes '-Xmx|-XX:MaxHeapSize='; }
 # and for a command beside it. The option is left out if the heap would have at most $1 MiB.
 limit_heap() {
   local heap initial
-  [[ -n $is_own ]] || ((memory > 0 && memory < 500)) || return 0
+  [[ -n $is_own ]] || is_memory_small || return 0
   heap=$(((memory - 170) * 3 / 5)) initial=$(given_mebibytes '-Xms|InitialHeapSize=|MinHeapSize=')
   heap=$((heap < 48 ? 48 : heap > 31 << 10 ? 31 << 10 : heap)) # from 32 GiB on, pointers would be twice as large
   [[ $given =~ $maxima ]] || ((heap <= $1)) || jvm+=("-Xmx$((initial > heap ? initial : heap))m")

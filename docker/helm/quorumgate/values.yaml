@@ -119,8 +119,8 @@ resources:
   requests: {cpu: 250m, memory: 512Mi}
   limits: {memory: 1024Mi}
 
-# JVM profile. "burst" has the lowest latency right after startup, and "throughput" handles more pushes under sustained load. The
-# default depends on the memory limit: "small" below 500Mi, "throughput" from 4Gi, and "burst" in between.
+# JVM profile. "throughput" handles about twice the pushes of "burst", and takes longer to start. The default is "small" below
+# 500Mi, "throughput" from 1Gi with at least two CPUs, and otherwise "burst".
 profile: ""
 
 persistentVolume:

@@ -52,6 +52,8 @@
 @endif
 @if(family.omittedSeriesCount() > 0)
 <p class="muted">${DisplayFormat.formatCount(family.omittedSeriesCount())} more series are not shown; see the exposition text.</p>
+@elseif(family.omitsDistribution())
+<p class="muted">Details are not shown; see the exposition text.</p>
 @endif
 @if(mayDelete && family.buildSelector(List.of()).isPresent())
 <button data-delete-metric="${family.buildSelector(List.of()).get()}">Delete metric…</button>

@@ -289,7 +289,7 @@ class ArchitectureTest {
 
     /**
      * Only a Jetty handler, a filter or a servlet could respond without going through Javalin. The allowed handlers
-     * only pass requests on.
+     * only pass requests on, or reject headers that exceed a limit, as the HTTP/1 parser does.
      */
     @Test
     void noRouteBypassesJavalin() {
@@ -298,7 +298,7 @@ class ArchitectureTest {
                         .or(assignableTo(Filter.class))
                         .or(assignableTo(Servlet.class)))
                 .should()
-                .haveNameMatching(".*\\.(RequestNormalizer|KeepAliveLimit|PushQueueHandler)")
+                .haveNameMatching(".*\\.(RequestNormalizer|KeepAliveLimit|PushQueueHandler|Http2HeaderLimit)")
                 .check(CLASSES);
         noClasses()
                 .that()

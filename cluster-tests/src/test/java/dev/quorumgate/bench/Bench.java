@@ -3,6 +3,7 @@ package dev.quorumgate.bench;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 
 /** The entry point of {@code scripts/bench}. Runs the selected benchmarks and prints the results as Markdown tables. */
@@ -16,12 +17,12 @@ public final class Bench {
             "--secured",
             "--restart",
             "--cluster",
-            "--throughput",
+            "--neighbors",
             "--rates",
             "--node");
 
     private static final List<String> BASELINE_BENCHMARKS =
-            List.of("--burst", "--short", "--secured", "--rates", "--old-runs");
+            List.of("--burst", "--short", "--secured", "--warm-up", "--neighbors", "--rates", "--old-runs", "--reads");
 
     private Bench() {}
 
@@ -56,9 +57,17 @@ public final class Bench {
                 .toList();
     }
 
+    private static String measureWarmUp(BenchPlan plan, List<NodeSetup> setups) throws Exception {
+        StringJoiner tables = new StringJoiner("\n");
+        for (NodeSetup setup : setups) {
+            tables.add(new ClusterBench(plan, setup).measureWarmUp().toString());
+        }
+        return tables.toString();
+    }
+
     private static Object run(String benchmark, BenchPlan plan, Optional<Path> baseline) throws Exception {
         List<NodeSetup> defaults = List.of(NodeSetup.DEFAULT);
-        List<NodeSetup> profiles = List.of(NodeSetup.DEFAULT, NodeSetup.THROUGHPUT);
+        List<NodeSetup> profiles = List.of(NodeSetup.DEFAULT, NodeSetup.BURST);
         return switch (benchmark) {
             case "--memory" -> MemoryBench.run(plan);
             case "--burst" -> new BurstBench(plan, withBaseline(NodeSetup.ALL, baseline, defaults)).run();
@@ -66,13 +75,14 @@ public final class Bench {
             case "--secured" -> new SecuredBench(plan, withBaseline(defaults, baseline, defaults)).run();
             case "--restart" -> RestartBench.run(plan);
             case "--cluster" -> new ClusterBench(plan, NodeSetup.DEFAULT).run();
-            case "--warm-up" -> new ClusterBench(plan, NodeSetup.DEFAULT).measureWarmUp();
-            case "--throughput" -> new ClusterBench(plan, NodeSetup.THROUGHPUT).measureWarmUp();
-            case "--rates" -> new NodeBench(plan).measurePushRates(withBaseline(profiles, baseline, profiles));
+            case "--warm-up" -> measureWarmUp(plan, withBaseline(profiles, baseline, defaults));
+            case "--neighbors" -> new NeighborsBench(plan, withBaseline(profiles, baseline, defaults)).run();
+            case "--rates" -> new NodeBench(plan).measurePushRates(withBaseline(profiles, baseline, defaults));
             case "--node" -> new NodeBench(plan).run();
             case "--aggregation" -> AggregationBench.run(plan);
             case "--otlp" -> OtlpBench.run(plan);
             case "--old-runs" -> new OldRunsBench(plan, withBaseline(defaults, baseline, defaults)).run();
+            case "--reads" -> new ReadsBench(plan, withBaseline(defaults, baseline, defaults)).run();
             case "--failover" -> FailoverBench.run(plan);
             case "--growth" -> GrowthBench.run(plan);
             default -> throw new IllegalArgumentException("unknown argument: " + benchmark);

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class BurstBench {
     private static final int CLIENTS = 3000;
-    private static final double IDLE_SECONDS = 20;
+    private static final double IDLE_SECONDS = 60;
     private static final byte[] BODY = RequestBurst.tenGaugesBody().getBytes(StandardCharsets.US_ASCII);
 
     private final BenchPlan plan;
@@ -29,7 +29,7 @@ final class BurstBench {
     BurstBench(BenchPlan plan, List<NodeSetup> setups) {
         this.plan = plan;
         for (NodeSetup setup : setups) {
-            columns.put(setup.columnTitle(3), run -> QuorumgateSubject.start(run, 3, setup));
+            columns.put(setup.columnTitle(3), run -> QuorumgateSubject.startCold(run, 3, setup));
         }
         columns.put("etcd", run -> EtcdSubject.start(run, List.of()));
     }

@@ -39,7 +39,7 @@ final class ClusterBench {
             }
         }
         try (TestRun run = new TestRun(Path.of("bench/three-slow"))) {
-            BenchSubject nodes = QuorumgateSubject.start(run, 3, setup);
+            BenchSubject nodes = QuorumgateSubject.startCold(run, 3, setup);
             slowDownDisks(run, nodes);
             measureColdRate("slow disk, ", quorumgateColumn, nodes);
         }
@@ -86,7 +86,7 @@ final class ClusterBench {
         try (TestRun run = new TestRun(Path.of("bench/etcd"))) {
             BenchSubject etcd = EtcdSubject.start(run, List.of());
             measureColdRate("", "etcd", etcd);
-            QuorumgateSubject nodes = QuorumgateSubject.start(nodesRun, 3, setup);
+            QuorumgateSubject nodes = QuorumgateSubject.startCold(nodesRun, 3, setup);
             measureColdRate("", quorumgateColumn, nodes);
             plan.saturate(nodes, EARLY_SECONDS - COLD_SECONDS);
             // One continuous round per cluster. Alternating short rounds would give the JIT compilers extra time while

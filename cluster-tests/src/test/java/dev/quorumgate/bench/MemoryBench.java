@@ -7,7 +7,7 @@ import java.nio.file.Path;
 /** Compares the resident memory and scrape times of one node and a Pushgateway as the group count and the load grow. */
 record MemoryBench(BenchPlan plan, Table table, String column, BenchSubject subject) {
     private static final String PUSHGATEWAY = "Pushgateway, no checks";
-    private static final double SETTLE_SECONDS = 10;
+    private static final double SETTLE_SECONDS = 35;
     private static final double STEADY_SECONDS = 60;
     private static final double STEADY_PER_SECOND = 50;
     private static final double BURST_SECONDS = 15;
@@ -17,7 +17,7 @@ record MemoryBench(BenchPlan plan, Table table, String column, BenchSubject subj
         Table table = new Table(
                 PUSHGATEWAY,
                 NodeSetup.DEFAULT.columnTitle(1),
-                NodeSetup.THROUGHPUT.columnTitle(1),
+                NodeSetup.BURST.columnTitle(1),
                 NodeSetup.WITHOUT_CACHE.columnTitle(1),
                 PUSHGATEWAY);
         try (TestRun run = new TestRun(Path.of("bench/memory"))) {

@@ -3,18 +3,39 @@ package dev.quorumgate.bench;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.machine.ProcessThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.time.Duration;
 import java.util.List;
 import javax.net.SocketFactory;
+import org.awaitility.Awaitility;
 
 /** A Quorumgate cluster to benchmark. Its nodes use production flags, without test-only tuning. */
 record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements BenchSubject {
+    /** Starts the nodes, and waits for the end of their warm-up, whose CPU time would distort all measurements. */
     static QuorumgateSubject start(TestRun run, int nodes, NodeSetup setup) throws IOException, InterruptedException {
+        return startCold(run, nodes, setup).awaitWarmUp();
+    }
+
+    /** Starts the nodes, and waits only until they are ready. */
+    static QuorumgateSubject startCold(TestRun run, int nodes, NodeSetup setup)
+            throws IOException, InterruptedException {
         return start(run, nodes, setup, SocketFactory.getDefault());
+    }
+
+    QuorumgateSubject awaitWarmUp() {
+        for (long pid : pids()) {
+            Awaitility.await("the end of the warm-up")
+                    .atMost(Duration.ofMinutes(5))
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> ProcessThreads.of(pid).stream()
+                            .noneMatch(thread -> thread.name().equals("warm-up")));
+        }
+        return this;
     }
 
     static QuorumgateSubject start(TestRun run, int nodes, NodeSetup setup, SocketFactory sockets, String... flags)
@@ -47,11 +68,12 @@ record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements 
                 run.directory("tls").resolve("web.yml"),
                 "tls_server_config: {cert_file: node.crt, key_file: node.key}\n");
         return start(
-                run,
-                1,
-                NodeSetup.DEFAULT,
-                BenchSubject.createTlsSocketFactory(certificates.ca()),
-                "--web.config.file=" + config);
+                        run,
+                        1,
+                        NodeSetup.DEFAULT,
+                        BenchSubject.createTlsSocketFactory(certificates.ca()),
+                        "--web.config.file=" + config)
+                .awaitWarmUp();
     }
 
     @Override

@@ -28,11 +28,11 @@ final class RestartBench {
         Table table = new Table(
                 NodeSetup.WITHOUT_CACHE.columnTitle(3),
                 NodeSetup.DEFAULT.columnTitle(3),
-                NodeSetup.THROUGHPUT.columnTitle(3),
+                NodeSetup.BURST.columnTitle(3),
                 NodeSetup.WITHOUT_CACHE.columnTitle(3));
         for (NodeSetup setup : NodeSetup.ALL) {
             try (TestRun run = new TestRun(Path.of("bench/restart"))) {
-                TestCluster cluster = QuorumgateSubject.start(run, 3, setup).cluster();
+                TestCluster cluster = QuorumgateSubject.startCold(run, 3, setup).cluster();
                 PushLoad load = new PushLoad(startBalancer(run, cluster), plan.scaleCount(1_000));
                 load.runAtRate(PER_SECOND, BenchPlan.CLIENTS, ROUND_SECONDS);
                 FutureTask<Double> restart = new FutureTask<>(() -> timeRollingRestart(cluster));

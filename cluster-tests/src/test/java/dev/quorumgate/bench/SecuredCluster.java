@@ -62,6 +62,7 @@ record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, Socket
                 Stream.concat(nodes.pids().stream(), Stream.of(balancer.pid())).toList(),
                 sockets);
         cluster.awaitReady("/-/ready");
+        nodes.awaitWarmUp();
         return cluster;
     }
 

@@ -182,6 +182,7 @@ final class NodeAssembly implements Closeable {
         this.supervisor = supervisor;
         this.shutdownHook = shutdownHook;
         this.healthState = new NodeHealthState(config, heap, Clock.systemUTC());
+        parseBudget.limitBorrowing(healthState.heapUsage()::freeBytes);
         this.pushSettings = PushSettings.of(config.push(), config.limits(), config.otlp());
         this.rulesFile = config.rulesFile().map(RulesFile::new);
     }
@@ -349,7 +350,8 @@ final class NodeAssembly implements Closeable {
 
         HttpServer http = serveClients(services, webConfig);
         webUrl = buildWebUrl(http, replication.bootstrap().self());
-        WarmUp warmUp = new WarmUp(services, JavaRuntime.ofThisProcess());
+        WarmUp warmUp = components.register(
+                "warm-up", new WarmUp(services, JavaRuntime.ofThisProcess(), http::isServingRequests));
         warmUp.onNodeStarting();
         node.setRecentReports(admin::recentReports);
         components.register("leadership", node::transferLeadershipOnShutdown);
@@ -599,7 +601,9 @@ final class NodeAssembly implements Closeable {
         metrics.registerLimitMetrics(node::latestView, pushSettings.rules().storeLimits());
         metrics.registerSenderMetrics(
                 node::latestView,
-                () -> Math.min(config.otlp().senderBytes(), node.tableQuota().senderBytes()));
+                () -> node.tableQuota()
+                        .senderLimits(config.otlp().senderBytes(), 0)
+                        .bytesMax());
         metrics.registerLastBackupTime(lastBackup);
         metrics.registerDroppedLogLines(Logging::droppedLines);
         metrics.registerJobMetrics(() -> JobProblems.of(new GuardedReader(node).latestView(), Instant.now()));

@@ -3,6 +3,7 @@ package dev.quorumgate.app;
 import dev.quorumgate.app.bootstrap.BootstrapRestore;
 import dev.quorumgate.app.bootstrap.MemberRemovedException;
 import dev.quorumgate.app.bootstrap.RestartBootstrapException;
+import dev.quorumgate.app.lifecycle.CompilerPriority;
 import dev.quorumgate.app.lifecycle.NodeExitCode;
 import dev.quorumgate.app.lifecycle.ShutdownHook;
 import dev.quorumgate.app.lifecycle.Supervisor;
@@ -86,6 +87,7 @@ final class ServeCommand {
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "2");
         Logging.configure(config.log());
+        CompilerPriority.lowerIfRequested();
         try {
             startNode(config, arguments, new ShutdownHook());
         } catch (MemberRemovedException e) {

@@ -3,7 +3,9 @@ package dev.quorumgate.config;
 import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.common.text.UnicodeText;
 import dev.quorumgate.common.text.ValidationErrors;
+import dev.quorumgate.common.tls.BoundedFileReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -42,10 +44,9 @@ final class ArgumentFiles {
     }
 
     private List<String> readFlagsFile(String argument) {
-        try {
-            List<String> lines = UnicodeText.decode(Files.readAllBytes(Path.of(argument.substring(1))))
-                    .lines()
-                    .toList();
+        try (InputStream in = Files.newInputStream(Path.of(argument.substring(1)))) {
+            List<String> lines =
+                    UnicodeText.decode(BoundedFileReader.readBytes(in)).lines().toList();
             List<String> arguments = new ArrayList<>();
             for (int i = 0; i < lines.size(); i++) {
                 String location = argument + ", line " + (i + 1);

@@ -173,9 +173,8 @@ enum Flag {
                     + " in --web.config.file. If unset, OTLP is accepted only over HTTP."),
     OTLP_SENDER_MEMORY(
             "--otlp.sender-memory=16MiB",
-            "Memory for tracking the last values that each process exported over OTLP. When it is full,"
-                    + " the oldest processes are evicted. A small heap lowers the limit. Use the same value on all"
-                    + " nodes."),
+            "Memory reserved for the last values that each process exported over OTLP. Processes that are still"
+                    + " exporting also use heap that the groups leave free. A small heap lowers the value. Use the same value on all nodes."),
     LIMIT_GROUPS("--limit.groups=0", "Maximum number of stored groups. 0 means no limit."),
     LIMIT_SERIES(
             "--limit.series=0",

@@ -115,6 +115,14 @@ class FlagsFileTest {
                 .hasMessageContaining("cannot read the flags file: it looks like UTF-16 without a byte order mark");
     }
 
+    @Test
+    void rejectsFileAboveOneMebibyte() throws Exception {
+        String largest = "--storage.path=/x\n#" + "a".repeat((1 << 20) - 19);
+
+        assertThat(readFlagsFile(largest).storage()).isEqualTo(Path.of("/x"));
+        assertThatThrownBy(() -> readFlagsFile(largest + "a")).hasMessageContaining("more than 1048576 bytes");
+    }
+
     private NodeConfig readFlagsFile(String content) throws IOException, InvalidConfigException {
         return NodeConfigReader.read(List.of("@" + Files.writeString(directory.resolve("flags"), content)), Map.of());
     }

@@ -107,6 +107,7 @@ public final class Http2Client implements AutoCloseable {
         connector.setSslContextFactory(new SslContextFactory.Client(true));
         client = new HTTP2Client(connector);
         client.setInitialStreamRecvWindow(windowBytes);
+        client.setMaxRequestHeadersSize(1 << 20);
         client.start();
         port = server.port();
         session = Exchange.await(client.connect(

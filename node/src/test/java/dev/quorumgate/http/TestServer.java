@@ -1,6 +1,7 @@
 package dev.quorumgate.http;
 
 import static org.assertj.core.api.Assertions.fail;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.admin.service.AdminEndpoint;
 import dev.quorumgate.admin.service.FakeCluster;
@@ -246,6 +247,15 @@ public final class TestServer implements AutoCloseable {
         return routes.stream()
                 .filter(route -> route.getHttpMethod().isHttpMethod())
                 .toList();
+    }
+
+    /** Uses up the budget for long headers, including its pool for small requests. */
+    public void exhaustHeaderMemory() {
+        await().until(() -> headers.usedBytes() == 0);
+        headers.newLease().acquire(16 << 20);
+        for (int i = 0; i < 8; i++) {
+            headers.newLease().acquire(256 << 10);
+        }
     }
 
     public int connectionCount() {

@@ -46,6 +46,8 @@ class PrometheusTest {
     private static final String COUNTER = "work_done_total";
     private static final String PUSHED_ONLY = "pushed";
     private static final String ALL = "";
+    private static final String PROTOBUF =
+            "application/vnd.google.protobuf; proto=io.prometheus.client.MetricFamily; encoding=delimited";
     private static final int SCRAPES_EACH_PHASE = 3;
 
     /** Killing a node may fail the scrape in flight, and a second scrape may time out during the leader election. */
@@ -137,12 +139,7 @@ class PrometheusTest {
         TestCluster cluster = run.cluster().nodes(1).start();
         Gateway gateway = cluster.leader().gateway();
         assertThat(gateway.push("/job/types/instance/host", ALL_TYPES).status()).isEqualTo(200);
-        assertThat(gateway.push(
-                                "/job/native",
-                                "application/vnd.google.protobuf; "
-                                        + "proto=io.prometheus.client.MetricFamily; encoding=delimited",
-                                nativeHistogram())
-                        .status())
+        assertThat(gateway.push("/job/native", PROTOBUF, nativeHistogram()).status())
                 .isEqualTo(200);
 
         Prometheus prometheus =
@@ -177,6 +174,56 @@ class PrometheusTest {
                 "quorumgate_store_bytes")) {
             assertThat(prometheus.query(name)).as(name).isNotEmpty();
         }
+    }
+
+    @Test
+    void storesClassicAndNativeHistogramsOfOneName(TestRun run) throws Exception {
+        ClusterNode node =
+                run.cluster().nodes(1).flags("--push.enable-utf8-names").start().leader();
+        // Each letter is a series, classic or native. Names with a dot are escaped for this Prometheus.
+        for (String kinds : List.of("c", "cnc", "n", "ncn")) {
+            ByteArrayOutputStream body = new ByteArrayOutputStream();
+            histograms("plain", "x", kinds).writeDelimitedTo(body);
+            histograms("dotted.name", "x", kinds).writeDelimitedTo(body);
+            histograms("dotted_label", "x.y", kinds).writeDelimitedTo(body);
+            assertThat(node.gateway()
+                            .push("/job/" + kinds, PROTOBUF, body.toByteArray())
+                            .status())
+                    .isEqualTo(200);
+        }
+
+        Prometheus prometheus =
+                Prometheus.start(run, node.address().http(), PUSHED_ONLY, "--enable-feature=native-histograms");
+        prometheus.awaitAllTargetsUp();
+
+        for (String name : List.of("plain", "dotted.name", "dotted.label")) {
+            assertThat(prometheus.queryValue("sum(histogram_count({__name__=~'" + name + "'}))"))
+                    .as(name)
+                    .isEqualTo(4 * 5);
+            assertThat(prometheus.queryValue("sum({__name__=~'" + name + "_bucket',le='1.0'})"))
+                    .as(name)
+                    .isEqualTo(4 * 3);
+        }
+    }
+
+    private static MetricFamily histograms(String name, String label, String kinds) {
+        MetricFamily.Builder family = MetricFamily.newBuilder().setName(name).setType(MetricType.HISTOGRAM);
+        for (int i = 0; i < kinds.length(); i++) {
+            Metric.Builder metric = family.addMetricBuilder();
+            metric.addLabelBuilder().setName(label).setValue("v" + i);
+            Histogram.Builder histogram = metric.getHistogramBuilder().setSampleCount(5);
+            if (kinds.charAt(i) == 'n') {
+                histogram
+                        .setSchema(0)
+                        .addPositiveDelta(5)
+                        .addPositiveSpanBuilder()
+                        .setOffset(0)
+                        .setLength(1);
+            } else {
+                histogram.addBucketBuilder().setUpperBound(1).setCumulativeCount(3);
+            }
+        }
+        return family.build();
     }
 
     @ParameterizedTest(name = "{0}")

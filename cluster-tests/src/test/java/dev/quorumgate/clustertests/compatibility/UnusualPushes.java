@@ -182,7 +182,6 @@ final class UnusualPushes {
                         .setCumulativeCount(1)
                         .setExemplar(exemplar()));
                 if (random.nextBoolean()) {
-                    name = "native_" + name; // the manual describes the clash with a classic histogram
                     addStrayField(histogram
                             .setSchema(random.nextInt(14) - 5)
                             .addPositiveDelta(1)

@@ -9,6 +9,7 @@ import dev.quorumgate.clustertests.harness.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -147,7 +148,7 @@ class LauncherTest {
     }
 
     @Test
-    void enablesC2OnlyForLargeHeapOrOnRequest() throws Exception {
+    void enablesC2WithSystemJavaOnlyForLargeHeapOrOnRequest() throws Exception {
         assertThat(List.of(captureJvmOptions(24, "max", ""), captureJvmOptions(24, Long.toString(1L << 30), "")))
                 .allMatch(options ->
                         options.contains("TieredStopAtLevel=1") && options.contains("CompileThresholdScaling"));
@@ -156,6 +157,53 @@ class LauncherTest {
                         captureJvmOptions(24, "max", "-Xmx3g"),
                         captureJvmOptions(24, "max", "-XX:TieredStopAtLevel=4")))
                 .noneMatch(options -> options.contains("TieredStopAtLevel=1"));
+    }
+
+    @Test
+    void defaultsToThroughputWithBundledJreTwoCpusAndOneGibibyte() throws Exception {
+        assumeTrue(Runtime.getRuntime().availableProcessors() >= 2, "skipped: this machine has one CPU");
+        Path bundledJava = Files.createDirectories(home.resolve("jre/bin")).resolve("java");
+        Files.writeString(bundledJava, JAVA_STUB.replace("17.0.1", "25.0.1"));
+        Files.writeString(home.resolve("jre/release"), "JAVA_VERSION=\"25.0.1\"\n");
+        assertThat(bundledJava.toFile().setExecutable(true)).isTrue();
+        String gibibyte = Long.toString(1L << 30);
+        String burst = "-Dquorumgate.profile=burst";
+        assertThat(captureJvmOptions(24, gibibyte, "")).as("without a cache").contains(burst);
+
+        runLauncher(parent, "prepare");
+
+        assertThat(List.of(captureJvmOptions(24, gibibyte, ""), captureJvmOptions(2, "max", "")))
+                .allSatisfy(options -> assertThat(options).contains("profile=throughput", "-Dquorumgate.c2Nice=10"));
+        assertThat(captureJvmOptions(24, Long.toString(600L << 20), "")).contains(burst);
+        assertThat(captureJvmOptions(24, gibibyte, "-javaagent:jmx.jar")).contains(burst);
+        assertThat(captureJvmOptions(24, gibibyte, "-XX:TieredStopAtLevel=1")).contains(burst);
+        for (String variable : List.of("QUORUMGATE_CLASS_ARCHIVE=false", pathWithForbiddenRenice())) {
+            assertThat(captureJvmOptionsWithEnv(List.of("PRINT_OPTIONS=yes", variable), 24, gibibyte, "serve"))
+                    .contains(burst);
+        }
+        Files.writeString(parent.resolve("cgroup/cpu.max"), "150000 100000\n");
+        assertThat(captureJvmOptions(24, gibibyte, "")).contains(burst);
+        Files.writeString(parent.resolve("cgroup/cpu.max"), "200000 100000\n");
+        assertThat(captureJvmOptions(24, gibibyte, "")).contains("profile=throughput");
+        Files.setLastModifiedTime(home.resolve("quorumgate-node.jar"), FileTime.fromMillis(0));
+        assertThat(captureJvmOptions(24, gibibyte, "")).as("after a copy").contains(burst);
+    }
+
+    @Test
+    void startsFewerC2ThreadsIfTheirPriorityCannotBeLowered() throws Exception {
+        List<String> variables =
+                List.of("PRINT_OPTIONS=yes", "QUORUMGATE_PROFILE=throughput", pathWithForbiddenRenice());
+
+        assertThat(runLauncher(variables, parent, "serve"))
+                .contains("CICompilerCount=6")
+                .doesNotContain("c2Nice");
+    }
+
+    private String pathWithForbiddenRenice() throws IOException {
+        Path renice = Files.createDirectories(parent.resolve("sandbox")).resolve("renice");
+        assertThat(Files.writeString(renice, "#!/bin/sh\nexit 1\n").toFile().setExecutable(true))
+                .isTrue();
+        return "PATH=" + renice.getParent() + ":" + System.getenv("PATH");
     }
 
     @Test

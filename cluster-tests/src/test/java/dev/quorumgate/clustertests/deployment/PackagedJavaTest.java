@@ -107,8 +107,7 @@ class PackagedJavaTest {
     @ParameterizedTest
     @ValueSource(strings = {"LANG=", "LC_ALL=C", "LANG=xx_XX.UTF-8"})
     void nodeUsesAotCacheWithoutUsableLocale(String locale, TestRun run) throws Exception {
-        assertThat(startNode(run, locale).cli().run("doctor", "--all").out())
-                .contains("profile burst, with its AOT cache");
+        assertThat(startNode(run, locale).cli().run("doctor", "--all").out()).contains("with its AOT cache");
     }
 
     @Test

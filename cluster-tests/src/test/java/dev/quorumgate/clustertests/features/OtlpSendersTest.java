@@ -135,19 +135,14 @@ class OtlpSendersTest {
     }
 
     @Test
-    void largerSenderMemoryOrDeltasPreventLostIncrements(TestRun run) throws Exception {
-        Gateway small = run.cluster()
+    void liveProcessesBeyondTheReservedMemoryLoseNoIncrement(TestRun run) throws Exception {
+        Gateway node = run.cluster()
                 .flags("--otlp.sender-memory=1MiB")
-                .startSingle("small")
-                .gateway();
-        Gateway larger = run.cluster()
-                .flags("--otlp.sender-memory=4MiB")
-                .startSingle("larger")
+                .startSingle("n1")
                 .gateway();
 
-        assertThat(exportTwiceAndReadTotal(small, "cumulative")).isLessThan(2L * PROCESSES);
-        assertThat(exportTwiceAndReadTotal(larger, "cumulative")).isEqualTo(2L * PROCESSES);
-        assertThat(exportTwiceAndReadTotal(small, "delta")).isEqualTo(2L * PROCESSES);
+        assertThat(exportTwiceAndReadTotal(node, "cumulative")).isEqualTo(2L * PROCESSES);
+        assertThat(exportTwiceAndReadTotal(node, "delta")).isEqualTo(2L * PROCESSES);
     }
 
     /** Simulates processes that each increment and export ten counters twice. Returns the total of one counter. */

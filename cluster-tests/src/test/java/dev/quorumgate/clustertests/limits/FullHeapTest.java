@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -75,6 +76,22 @@ class FullHeapTest {
 
         assertThat(reads.countScrapedSeries()).isEqualTo(data.seriesCount());
         assertCommandsWork(cluster, data.jobOfLargestGroup());
+    }
+
+    /** Either push fits into the empty heap, but parsing the second one does not fit beside the first. */
+    @Test
+    void largePushDoesNotBorrowMemoryOfStoredGroups(TestRun run) throws Exception {
+        ClusterNode node = startSmallHeapNode(run).node("n1");
+        List<Integer> statuses = new ArrayList<>();
+        for (String prefix : List.of("a", "b", "c", "d")) {
+            String body = IntStream.range(0, 90_000)
+                    .mapToObj(i -> prefix + Integer.toString(i, 36) + " 1\n")
+                    .collect(Collectors.joining());
+            statuses.add(node.gateway().push("/job/" + prefix, body).status());
+        }
+
+        assertThat(statuses).startsWith(200).endsWith(507).containsOnly(200, 507);
+        assertThat(node.isRunning()).isTrue();
     }
 
     /**

@@ -47,6 +47,13 @@ class MemoryTest {
 
         run.logNote(groups + " pushes of " + SERIES + " series");
         assertThat(response.status()).as(response.text()).isEqualTo(507);
+        // A large push may find too little free memory for its parser before the alarm is raised.
+        String smaller = bodyWithSeries(SERIES / 10);
+        int filled = 0;
+        do {
+            response = node.gateway().push("/job/smaller" + filled++, smaller);
+        } while (response.status() == 200 && filled < GROUPS_MAX);
+        assertThat(response.status()).as(response.text()).isEqualTo(507);
         assertThat(response.text()).contains("the memory of n1 is nearly full; delete groups");
         assertThat(node.gateway().get("/metrics?collect%5B%5D=node").status()).isEqualTo(200);
         for (int i = 0; i < groups / 2; i++) {

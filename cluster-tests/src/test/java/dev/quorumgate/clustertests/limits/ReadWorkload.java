@@ -158,7 +158,11 @@ public final class ReadWorkload {
     }
 
     public static List<Long> runConcurrently(List<Callable<Long>> reads) throws Exception {
-        ExecutorService clients = Executors.newFixedThreadPool(CLIENTS);
+        return runConcurrently(CLIENTS, reads);
+    }
+
+    static List<Long> runConcurrently(int clientCount, List<Callable<Long>> reads) throws Exception {
+        ExecutorService clients = Executors.newFixedThreadPool(clientCount);
         try {
             List<Long> results = new ArrayList<>();
             for (Future<Long> result : clients.invokeAll(reads)) {

@@ -18,9 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Goal: each port chooses the cipher that is fastest in the node's JVM, and still serves clients that lack it.
+ * Goal: each port chooses ChaCha20 unless it is disabled, and still serves clients that lack it.
  *
- * <p>Method: OpenSSL connects to all ports of a node with and without the C2 compiler.
+ * <p>Method: OpenSSL connects to all ports of a node.
  */
 @ClusterTest
 class CipherOrderTest {
@@ -29,15 +29,14 @@ class CipherOrderTest {
 
     @ParameterizedTest
     @Tag("long")
-    @CsvSource({"1, '', " + CHACHA20, "4, '', " + AES, "1, ChaCha20-Poly1305, " + AES})
-    void prefersChaCha20OnlyWithoutC2(int compilerLevel, String disabled, String preferred, TestRun run)
-            throws Exception {
+    @CsvSource({"'', " + CHACHA20, "ChaCha20-Poly1305, " + AES})
+    void prefersChaCha20UnlessDisabled(String disabled, String preferred, TestRun run) throws Exception {
         Certificates tls = Certificates.create(run.directory("tls"), "n1");
         Path webConfig = Files.writeString(
                 run.directory("tls").resolve("web.yml"), "tls_server_config: {cert_file: n1.crt, key_file: n1.key}\n");
         Path security = Files.writeString(
                 run.directory("tls").resolve("java.security"), "jdk.tls.disabledAlgorithms=" + disabled);
-        String options = "-XX:TieredStopAtLevel=" + compilerLevel + " -Djava.security.properties=" + security;
+        String options = "-Djava.security.properties=" + security;
         String otlp = "127.0.0.1:" + FreePorts.allocate();
         ClusterNode node = run.cluster()
                 .nodes(1)
@@ -80,7 +79,6 @@ class CipherOrderTest {
                         + " cipher_suites: [TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384]}\n");
         ClusterNode node = run.cluster()
                 .nodes(1)
-                .commandPrefix("n1", List.of("env", "_JAVA_OPTIONS=-XX:TieredStopAtLevel=1"))
                 .flags("--web.config.file=" + webConfig)
                 .build()
                 .node("n1");

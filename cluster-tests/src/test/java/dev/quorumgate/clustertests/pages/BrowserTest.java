@@ -102,6 +102,34 @@ class BrowserTest {
         assertThat(browser.consoleMessages()).isEmpty();
     }
 
+    @Test
+    void doubleClickDoesNotActOnRowThatMovesUnderPointer(TestRun run) throws Exception {
+        Gateway gateway = run.cluster().nodes(1).start().leader().gateway();
+        for (String job : List.of("a", "b", "c")) {
+            gateway.push("/job/" + job, "m 1\n");
+            gateway.delete("/job/" + job);
+        }
+        Browser browser = Browser.open(run);
+        browser.navigateTo(gateway.url() + "/trash");
+        browser.awaitScriptReady();
+
+        browser.doubleClick(".trash tr:first-child [data-restore]", () -> browser.awaitText("#toast", "restored"));
+        browser.click(".trash tr:last-child [data-restore]");
+
+        browser.awaitText(".found", "1 deleted group ");
+        assertThat(gateway.scrapePushed().text())
+                .contains("job=\"a\"", "job=\"c\"")
+                .doesNotContain("job=\"b\"");
+
+        browser.navigateTo(gateway.url() + "/groups");
+        browser.awaitScriptReady();
+        browser.doubleClick("tr.group [data-delete]", () -> browser.awaitCount("dialog[open]", 1));
+        browser.doubleClick("dialog .sure", () -> browser.awaitText("#toast", "The group was deleted."));
+
+        browser.awaitCount("dialog", 0);
+        assertThat(browser.count(ROW)).isEqualTo(1);
+    }
+
     @Tag("long")
     @Test
     void rendersEveryMetricType(TestRun run) throws Exception {

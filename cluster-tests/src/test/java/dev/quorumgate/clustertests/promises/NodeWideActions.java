@@ -38,10 +38,10 @@ final class NodeWideActions {
             rules get
             group restore --all --dry-run
             wipe --dry-run
-            import URL --dry-run
             backup save BACKUP
             backup inspect BACKUP
             backup verify BACKUP
+            import URL --dry-run
             """;
 
     private NodeWideActions() {}

@@ -56,7 +56,9 @@ class RollingUpgradeTest {
     void failsNoRequestAndKeepsExactTotals(TestRun run) throws Exception {
         Program previous = OlderBuild.previousRelease();
         TestCluster cluster = run.cluster().program(previous).start();
-        cluster.cli().applyRules("rules: [{match: 'job=\"sum\"', aggregate: true}]");
+        cluster.cli()
+                .applyRules(
+                        "rules: [{match: 'job=\"sum\"', aggregate: true}, {match: 'job=\"gauge\"', aggregate: true, gauges: sum}]");
         inService = cluster.allNodes();
         run.addCleanup(() -> isStopping = true);
         long start = nowNanos();
@@ -67,6 +69,8 @@ class RollingUpgradeTest {
         Client deltas = startClient((gateway, n) -> export(gateway, "delta", DELTA, 1, nowNanos()));
         Client cumulatives = startClient((gateway, n) -> export(gateway, "cumulative", CUMULATIVE, n, start));
         Client hostMetrics = startClient(contiguousDeltaExports("system_cpu_time", start));
+        Client upDowns = startClient((gateway, n) -> exportUpDown(gateway, "up_down", n, start + n % 2));
+        Client gaugeSums = startClient((gateway, n) -> exportUpDown(gateway, "gauge", n, start + n % 2));
 
         restartAndLead(cluster, Program.QUORUMGATE, "n1", "n2");
         restartAndLead(cluster, previous, "n2", "n1");
@@ -85,6 +89,9 @@ class RollingUpgradeTest {
         assertThat(scrape.valueOf("delta_total")).isEqualTo(deltas.acknowledgedCount());
         assertThat(scrape.valueOf("cumulative_total")).isEqualTo(cumulatives.acknowledgedCount());
         assertThat(scrape.valueOf("system_cpu_time_total")).isEqualTo(hostMetrics.acknowledgedCount());
+        // Two processes take turns, so each sum has the last two values.
+        assertThat(scrape.valueOf("up_down")).isEqualTo(2 * upDowns.acknowledgedCount() - 1);
+        assertThat(scrape.valueOf("gauge")).isEqualTo(2 * gaugeSums.acknowledgedCount() - 1);
         run.logNote("acknowledged requests of each client: "
                 + clients.stream().map(Client::acknowledgedCount).toList());
     }
@@ -112,6 +119,11 @@ class RollingUpgradeTest {
             throws Exception {
         return gateway.post(
                 "/v1/metrics", "application/json", EXPORT.formatted(name, temporality, value, startNanos, nowNanos()));
+    }
+
+    private static Response exportUpDown(Gateway gateway, String name, int value, long startNanos) throws Exception {
+        String counter = EXPORT.formatted(name, CUMULATIVE, value, startNanos, nowNanos());
+        return gateway.post("/v1/metrics", "application/json", counter.replace("true", "false"));
     }
 
     /**

@@ -19,6 +19,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -42,6 +44,46 @@ class MonitorsTest {
                         .contains("the memory of n1 is nearly full"));
 
         assertThat(groups).hasValueGreaterThan(10);
+    }
+
+    /** The groups take the half of the heap that senders could borrow, so that a few processes fill the rest. */
+    @Test
+    void repeatingSendersThatFillTheirMemoryRaiseAlarm(TestRun run) throws Exception {
+        ClusterNode node = run.cluster()
+                .program(Program.withHeap("64m"))
+                .flags("--otlp.sender-memory=64KiB")
+                .startSingle("n1");
+        for (int i = 0; i < 15; i++) {
+            push(node, "/job/j" + i, "m{text=\"" + "x".repeat(1 << 20) + "\"} 1\n");
+        }
+        AtomicInteger admitted = new AtomicInteger();
+
+        Await.until("a new process is rejected", () -> {
+            long second = Instant.now().getEpochSecond();
+            Await.until(
+                    "the next second, because exports within one count as a single export",
+                    () -> Instant.now().getEpochSecond() > second);
+            for (int process = 0; process < admitted.get(); process++) {
+                assertThat(export(node, process).text()).isEqualTo("{}");
+            }
+            return export(node, admitted.getAndIncrement()).status() == 503;
+        });
+
+        awaitAlarm(node, Alarm.Kind.SENDERS_FULL);
+        assertThat(export(node, admitted.get()).text()).contains("no memory to track another process");
+        assertThat(node.gateway().scrapePushed().text()).contains("shard=\"0\"} " + (admitted.get() - 1) + "\n");
+    }
+
+    private static Response export(ClusterNode node, int process) throws Exception {
+        String points = IntStream.range(0, 500)
+                .mapToObj(shard -> """
+                        {"asInt": 1, "startTimeUnixNano": 1001, "timeUnixNano": %d000001,
+                         "attributes": [{"key": "shard", "value": {"intValue": %d}}]}""".formatted(System.currentTimeMillis(), shard))
+                .collect(Collectors.joining(","));
+        return node.gateway().post("/v1/metrics", "application/json", """
+                {"resourceMetrics": [{"resource": {"attributes": [{"key": "service.instance.id", "value": {"intValue": %d}}]},
+                 "scopeMetrics": [{"metrics": [{"name": "rows", "sum":
+                  {"aggregationTemporality": 2, "isMonotonic": true, "dataPoints": [%s]}}]}]}]}""".formatted(process, points));
     }
 
     @Test

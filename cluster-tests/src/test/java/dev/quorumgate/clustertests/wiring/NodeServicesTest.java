@@ -126,7 +126,17 @@ class NodeServicesTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"connections", "headers", "pushes", "bodies", "parsing", "commands", "trash", "scrape_cache"})
+            strings = {
+                "connections",
+                "headers",
+                "pushes",
+                "bodies",
+                "parsing",
+                "commands",
+                "trash",
+                "scrape_cache",
+                "job_cache"
+            })
     void accountsForHeapUsage(String part) throws Exception {
         assertThat(node.gateway().nodeMetrics().samples())
                 .containsKey("quorumgate_heap_used_bytes{instance=\"n1\",part=\"" + part + "\"}");

@@ -43,7 +43,14 @@ class WrongServerTest {
 
         assertThat(cli.run("import", node.gateway().url(), "--add-to-totals").exitCode())
                 .isEqualTo(6);
-        assertThat(cli.runChecked("import", node.gateway().url()).err()).contains("leads to this cluster");
+        Cli.Result own = cli.run("import", node.gateway().url());
+        assertThat(own.exitCode()).isEqualTo(6);
+        assertThat(own.err()).contains("leads to this cluster");
+        for (String dryRun : List.of("--dry-run=true", "--dry-run=false")) {
+            Cli.Result plain = cli.run("import", stranger.gateway().url(), dryRun);
+            assertThat(plain.exitCode()).as(plain.toString()).isEqualTo(1);
+            assertThat(plain.out()).contains("--add-to-totals");
+        }
         cli.runChecked("import", stranger.gateway().url(), "--add-to-totals");
 
         assertThat(Nodes.scrape(node)).contains("calls_total{instance=\"\",job=\"a\"} 7\n");

@@ -55,6 +55,8 @@ import dev.quorumgate.proto.admin.ListRefusedPushesRequest;
 import dev.quorumgate.proto.admin.MemberProgress;
 import dev.quorumgate.proto.admin.MembershipReply;
 import dev.quorumgate.proto.admin.PromoteMemberRequest;
+import dev.quorumgate.proto.admin.PushBatchReply;
+import dev.quorumgate.proto.admin.PushBatchRequest;
 import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.proto.admin.RemoveMemberRequest;
@@ -138,7 +140,8 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
             Supplier<HostDiagnostics> hostDiagnostics,
             List<String> joinFlags) {
         this.admin = admin;
-        executor = new BoundedRpcExecutor(new GrpcErrors(admin::clusterId));
+        GrpcErrors errors = new GrpcErrors(admin::clusterId);
+        executor = new BoundedRpcExecutor(errors);
         forwarder = new CallForwarder(admin, channels);
         status = new StatusCalls(admin);
         leadership = new LeadershipCalls(admin, forwarder);
@@ -153,7 +156,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         jobs = new JobCalls(admin, reader, deletions);
         diagnostics = new DiagnoseCalls(admin, forwarder, reader, hostDiagnostics);
         rules = new RulesCalls(admin, reader, appender, diagnostics);
-        pushes = new PushCalls(pushService);
+        pushes = new PushCalls(pushService, errors);
         top = new TopCalls(admin, reader, new RefusedPushRanking(admin, forwarder, refusals));
         backups = new BackupCalls(backupSource);
         members = new MembershipCalls(
@@ -389,6 +392,11 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
     @Override
     public void push(PushRequest request, StreamObserver<PushReply> observer) {
         executor.runUnary(observer, deadline -> pushes.push(request, deadline));
+    }
+
+    @Override
+    public void pushBatch(PushBatchRequest request, StreamObserver<PushBatchReply> observer) {
+        executor.runUnary(observer, deadline -> pushes.pushBatch(request, deadline));
     }
 
     @Override

@@ -68,7 +68,7 @@ final class JobCalls {
                 .addAllSilent(members.unreachableMemberNames())
                 .setAppliedIndex(view.position().appliedIndex());
         if (request.getWithGroupingWarnings()) {
-            reply.addAllGroupingWarnings(GroupingHints.findWarnings(view, Instant.now()));
+            reply.addAllGroupingWarnings(GroupingHints.findWarnings(evaluator));
         }
         long bytes = 0;
         for (Job job : JobsV2.selectPage(query, evaluator, jobs)) {

@@ -2,9 +2,11 @@ package dev.quorumgate.admin.service;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.admin.service.base.CallDeadline;
+import dev.quorumgate.admin.service.base.GrpcErrors;
 import dev.quorumgate.admin.service.base.OperatorIdentity;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.push.Push;
+import dev.quorumgate.gateway.push.PushBatchLimits;
 import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.push.RawBody;
@@ -15,30 +17,87 @@ import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.admin.AdminServiceGrpc;
+import dev.quorumgate.proto.admin.PushBatchReply;
+import dev.quorumgate.proto.admin.PushBatchRequest;
 import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.GroupBackupState;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.storage.codec.GroupBackupStateCodec;
+import io.grpc.MethodDescriptor;
+import io.grpc.StatusRuntimeException;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
-/** Handles the push RPC for operators, with the same validation and messages as the HTTP API. */
+/** Handles the push RPCs for operators, with the same validation and messages as the HTTP API. */
 final class PushCalls {
     private static final int OK = 200;
 
     private final PushService service;
+    private final GrpcErrors errors;
 
-    PushCalls(PushService service) {
+    PushCalls(PushService service, GrpcErrors errors) {
         this.service = service;
+        this.errors = errors;
     }
 
     PushReply push(PushRequest request, CallDeadline deadline) throws Exception {
+        return toReply(deadline.await(start(request, AdminServiceGrpc.getPushMethod())));
+    }
+
+    /** Starts all pushes before it waits for any, so that they share log entries. */
+    PushBatchReply pushBatch(PushBatchRequest request, CallDeadline deadline) throws Exception {
+        checkSize(request.getPushesList());
+        List<CompletableFuture<PushResult>> results = new ArrayList<>();
+        for (PushRequest push : request.getPushesList()) {
+            try {
+                results.add(start(push, AdminServiceGrpc.getPushBatchMethod()));
+            } catch (RuntimeException e) {
+                results.add(CompletableFuture.failedFuture(e));
+            }
+        }
+        PushBatchReply.Builder reply = PushBatchReply.newBuilder();
+        for (CompletableFuture<PushResult> result : results) {
+            try {
+                reply.addReplies(toReply(deadline.await(result)));
+            } catch (RuntimeException e) {
+                reply.addReplies(toRefusalOrThrow(errors.toGrpcError(e)));
+            }
+        }
+        return reply.build();
+    }
+
+    private static void checkSize(List<PushRequest> pushes) {
+        long bytes = pushes.stream().mapToLong(PushRequest::getSerializedSize).sum();
+        if (!PushBatchLimits.allows(pushes.size(), bytes)) {
+            throw GrpcErrors.invalidArgument("the batch has " + pushes.size() + " pushes with " + bytes
+                    + " bytes; the limits are " + PushBatchLimits.PUSHES_MAX + " pushes and "
+                    + PushBatchLimits.BYTES_MAX + " bytes, so send fewer pushes at a time");
+        }
+    }
+
+    /** Converts an error that concerns only one push of a batch to a reply, and throws any other error. */
+    private static PushReply toRefusalOrThrow(StatusRuntimeException error) {
+        RefusalReason reason = switch (error.getStatus().getCode()) {
+            case INVALID_ARGUMENT, FAILED_PRECONDITION -> RefusalReason.MALFORMED;
+            case RESOURCE_EXHAUSTED -> RefusalReason.NO_SPACE;
+            default -> throw error;
+        };
+        return PushReply.newBuilder()
+                .setStatus(reason.status())
+                .setText(String.valueOf(error.getStatus().getDescription()))
+                .build();
+    }
+
+    private CompletableFuture<PushResult> start(PushRequest request, MethodDescriptor<?, ?> method) {
         Client client = Client.forOperator(
                 new Actor(OperatorIdentity.current().user(), "quorumgate push"),
-                RequestLine.ofGrpc(AdminServiceGrpc.getPushMethod().getFullMethodName()),
+                RequestLine.ofGrpc(method.getFullMethodName()),
                 Client.hashIdempotencyKey(request.getIdempotencyKey()));
         Push push = new Push(
                 parseGroupingKey(client, request),
@@ -53,8 +112,7 @@ final class PushCalls {
                                 decodeBackupState(request)))
                         : Optional.empty());
         RawBody body = RawBody.of(request.getBody().asReadOnlyByteBuffer());
-        return toReply(deadline.await(
-                request.getDryRun() ? service.dryRun(client, push, body) : service.push(client, push, body)));
+        return request.getDryRun() ? service.dryRun(client, push, body) : service.push(client, push, body);
     }
 
     private static Optional<GroupBackupState> decodeBackupState(PushRequest request) {

@@ -9,6 +9,7 @@ import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.jobs.GroupingHints;
+import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.rules.AccessUserCheck;
@@ -129,7 +130,7 @@ final class RulesCalls {
         addWarningsAndLockout(view.rules().document(), rules, deadline, reply);
         reply.addAllWarnings(IneffectiveSettings.findWarnings(rules, view))
                 .addAllWarnings(UnmonitoredJobs.findWarnings(rules, view))
-                .addAllWarnings(GroupingHints.findWarnings(view.previewRules(rules), Instant.now()));
+                .addAllWarnings(GroupingHints.findWarnings(JobEvaluator.forPreview(view, rules, Instant.now())));
         boolean isRejected = request.getRefuseLockout() && reply.getNeedsConfirmation();
         // The response to a lockout also lists the omissions, so that the operator sees all that --yes confirms.
         if (!omissions.isEmpty() && !request.getDryRun() && !request.getConfirmOmissions() && !isRejected) {

@@ -7,6 +7,7 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.push.MemoryBudget;
 import dev.quorumgate.gateway.push.Push;
+import dev.quorumgate.gateway.push.PushBatchLimits;
 import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.push.PushSettings;
@@ -39,8 +40,6 @@ final class TakeoverImporter {
 
     private static final Client CLIENT = Client.forOperator(Actor.of(List.of(), "takeover"));
 
-    private static final int IN_FLIGHT_GROUPS_MAX = 256;
-    private static final int IN_FLIGHT_BYTES_MAX = 1 << 20;
     private static final int WARNINGS_MAX = 100;
     private static final long RETRY_MILLIS = 1000;
 
@@ -71,7 +70,7 @@ final class TakeoverImporter {
         bytesInFlight += group.families().stream()
                 .mapToLong(MetricFamily::getSerializedSize)
                 .sum();
-        if (inFlight.size() == IN_FLIGHT_GROUPS_MAX || bytesInFlight >= IN_FLIGHT_BYTES_MAX) {
+        if (inFlight.size() == PushBatchLimits.PUSHES_MAX || bytesInFlight >= PushBatchLimits.BYTES_MAX) {
             flush();
         }
     }

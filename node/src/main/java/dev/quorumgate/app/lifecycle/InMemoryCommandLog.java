@@ -2,6 +2,7 @@ package dev.quorumgate.app.lifecycle;
 
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.log.StateReader;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.command.Command;
@@ -12,6 +13,7 @@ import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.OutcomeCodec;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -24,11 +26,17 @@ import java.util.function.BooleanSupplier;
  * Encodes, decodes and applies commands like the Raft log, but to a private in-memory state, for the {@link WarmUp}.
  * Thread-safe.
  */
-final class InMemoryCommandLog implements CommandLog, StateReader {
+final class InMemoryCommandLog implements CommandLog, StateReader, AutoCloseable {
+    private final SingleThreadExecutor thread = new SingleThreadExecutor("warm-up-log");
     private volatile StateView view = StateView.EMPTY;
 
     @Override
-    public synchronized CompletableFuture<Outcome> append(Command command, Duration waited, BooleanSupplier isWanted) {
+    public CompletableFuture<Outcome> append(Command command, Duration waited, BooleanSupplier isWanted) {
+        // On another thread, so that requests take the same asynchronous path as with the Raft log.
+        return CompletableFuture.supplyAsync(() -> apply(command), thread::run);
+    }
+
+    private Outcome apply(Command command) {
         long index = view.position().appliedIndex() + 1;
         byte[] commands = CommandCodec.encode(List.of(CommandCodec.encode(command)));
         byte[] stamp = CommandCodec.encodeLeaderFields(
@@ -40,10 +48,10 @@ final class InMemoryCommandLog implements CommandLog, StateReader {
                     .flip();
             StateTransition transition = CommandExecutor.apply(view, CommandCodec.decode(index, entry));
             view = transition.next();
-            return CompletableFuture.completedFuture(OutcomeCodec.decode(OutcomeCodec.encode(transition.outcomes()), 1)
-                    .get(0));
+            return OutcomeCodec.decode(OutcomeCodec.encode(transition.outcomes()), 1)
+                    .get(0);
         } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
+            throw new UncheckedIOException(e);
         }
     }
 
@@ -60,5 +68,15 @@ final class InMemoryCommandLog implements CommandLog, StateReader {
     @Override
     public StateView latestView() {
         return view;
+    }
+
+    /** Discards the state. No command may be pending. */
+    void clear() {
+        view = StateView.EMPTY;
+    }
+
+    @Override
+    public void close() {
+        thread.close();
     }
 }

@@ -1,8 +1,7 @@
 package dev.quorumgate.app.lifecycle;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.TimeUnit;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,8 +14,6 @@ public final class SystemdNotifier {
 
     /** The environment variable that systemd sets if it expects notifications. */
     private static final String SOCKET_VARIABLE = "NOTIFY_SOCKET";
-
-    private static final long TIMEOUT_SECONDS = 10;
 
     private SystemdNotifier() {}
 
@@ -35,23 +32,12 @@ public final class SystemdNotifier {
             return;
         }
         try {
-            Process notify =
-                    new ProcessBuilder(command).redirectErrorStream(true).start();
-            if (!notify.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-                notify.destroyForcibly();
-                throw new IOException("systemd-notify has not exited after " + TIMEOUT_SECONDS + " s");
-            }
-            if (notify.exitValue() != 0) {
-                String output = new String(notify.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-                throw new IOException("systemd-notify exited with code " + notify.exitValue() + ": " + output);
-            }
+            SystemCommand.run(List.of(command));
         } catch (IOException e) {
             logger.warn(
                     "cannot notify systemd, which may stop the node: {}; the unit needs Type=notify with"
                             + " NotifyAccess=all, or Type=exec",
                     e.getMessage());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
         }
     }
 }

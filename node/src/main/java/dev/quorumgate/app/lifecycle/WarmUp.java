@@ -1,61 +1,67 @@
 package dev.quorumgate.app.lifecycle;
 
 import dev.quorumgate.admin.service.JavaRuntime;
-import dev.quorumgate.cluster.model.HeapBudgets;
-import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.gateway.push.MemoryBudget;
-import dev.quorumgate.gateway.push.PushService;
-import dev.quorumgate.gateway.push.PushSettings;
-import dev.quorumgate.gateway.request.CommandAppender;
-import dev.quorumgate.gateway.telemetry.BuildInfo;
-import dev.quorumgate.gateway.telemetry.NodeMetrics;
-import dev.quorumgate.http.NodeApi;
 import dev.quorumgate.http.NodeServices;
-import dev.quorumgate.http.server.InProcessServer;
-import dev.quorumgate.http.server.ServerLimits;
-import dev.quorumgate.http.webconfig.WebConfigFile;
-import dev.quorumgate.state.view.StateView;
-import java.util.List;
-import java.util.Optional;
+import java.io.Closeable;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the JVM load and compile the push path while the node is idle, rather than during the first burst of pushes.
- * Sends pushes and pings to an in-process web server backed by an {@link InMemoryCommandLog}, so they do not appear in
- * the node's data, metrics or logs.
+ * Makes the JVM load and compile the push and scrape paths while the node is idle, rather than during the first burst
+ * of pushes. Decides when the {@link WarmUpWorkload} runs, and how much of it.
  */
-public final class WarmUp {
+public final class WarmUp implements Closeable {
     private static final Logger logger = LoggerFactory.getLogger(WarmUp.class);
 
     /** The system property that disables the warm-up if set to {@code false}. */
     private static final String ENABLED_PROPERTY = "quorumgate.warmUp";
 
-    /** Enough groups to reach the JIT thresholds of the launcher's profiles, for both new and existing groups. */
-    static final int GROUPS = 100;
+    /** Enough rounds to reach the launcher's thresholds for the C1 compiler. */
+    private static final int C1_ROUNDS = 20;
 
-    /** Warming up more groups before readiness would delay startup by more than it would speed up the first burst. */
-    private static final int GROUPS_BEFORE_READY = 25;
+    /** Without C2, more rounds before readiness would delay startup by more than they speed up the first burst. */
+    private static final int FIRST_ROUNDS_WITHOUT_C2 = 5;
+
+    /** Enough rounds to reach the launcher's thresholds for the C2 compiler. */
+    private static final int C2_ROUNDS = 2_000;
+
+    /** The real commands that replace a round. In a cluster of three, a node receives a third of the requests. */
+    static final int COMMANDS_PER_ROUND = 3 * WarmUpWorkload.REQUESTS_PER_ROUND;
+
+    /**
+     * How long after readiness the rounds for C2 start. Until then, the CPU belongs to waiting clients, and to other
+     * nodes that start on this machine.
+     */
+    private static final long C2_DELAY_SECONDS = 5;
 
     /** Limits the readiness delay, because a CPU-starved node should serve slowly rather than not at all. */
     private static final long WAIT_MILLIS_MAX = 10_000;
 
+    /** A node that applies no more commands during a round or a pause counts as idle. */
+    static final int IDLE_COMMANDS_MAX = 5;
+
+    /** How long the warm-up pauses after a real request, because more requests often follow. */
+    private static final long PAUSE_MILLIS = 250;
+
+    /** A node that is still not warmed up after this time is busy or slow, and has no CPU to spare. */
+    private static final Duration DURATION_MAX = Duration.ofMinutes(3);
+
     private final NodeServices node;
     private final JavaRuntime java;
+    private final BooleanSupplier isServingRequests;
     private final Thread thread = new Thread(this::runIfEnabled, "warm-up");
-    private final CountDownLatch firstGroups = new CountDownLatch(GROUPS_BEFORE_READY);
+    private final CountDownLatch firstRounds = new CountDownLatch(1);
+    private final CountDownLatch ready = new CountDownLatch(1);
+    private final CountDownLatch closed = new CountDownLatch(1);
 
-    /**
-     * The command sequence number at which the warm-up stops. By then, real pushes have warmed up the JVM and need the
-     * CPU.
-     */
-    private volatile long stopSequence = Long.MAX_VALUE;
-
-    public WarmUp(NodeServices node, JavaRuntime java) {
+    public WarmUp(NodeServices node, JavaRuntime java, BooleanSupplier isServingRequests) {
         this.node = node;
         this.java = java;
+        this.isServingRequests = isServingRequests;
         thread.setDaemon(true);
     }
 
@@ -75,51 +81,84 @@ public final class WarmUp {
     public void prepareForReadiness() throws InterruptedException {
         if (!java.usesCache()) {
             thread.start();
-        } else if (!firstGroups.await(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
+        } else if (!firstRounds.await(WAIT_MILLIS_MAX, TimeUnit.MILLISECONDS)) {
             logger.info("the warm-up is slow, and continues in the background");
         }
-        stopSequence = node.reader().latestView().position().sequence() + 3 * GROUPS;
+        ready.countDown();
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        ready.countDown();
     }
 
     private void runIfEnabled() {
         try {
             if (Boolean.parseBoolean(System.getProperty(
                     ENABLED_PROPERTY, Boolean.toString(!java.profile().isEmpty())))) {
-                run();
+                try (WarmUpWorkload workload = new WarmUpWorkload(node)) {
+                    run(workload);
+                }
             }
         } catch (Exception e) {
             logger.warn("the warm-up failed, so the first burst of pushes will be slower", e);
         } finally {
-            while (firstGroups.getCount() > 0) {
-                firstGroups.countDown();
-            }
+            firstRounds.countDown();
         }
     }
 
-    /** Sends the warm-up requests, and returns the resulting in-memory state view. */
-    StateView run() throws Exception {
-        InMemoryCommandLog log = new InMemoryCommandLog();
-        HeapBudgets budgets = HeapBudgets.ofThisProcess();
-        PushSettings settings = node.pushes().settings();
-        PushService pushes = new PushService(
-                settings, log, new CommandAppender(log), MemoryBudget.forParsing(budgets), Optional.empty());
-        NodeServices warmUpServices =
-                node.withPushService(pushes, log, new NodeMetrics(BuildInfo.load(), Optional.empty()));
-        ServerLimits limits = ServerLimits.of(budgets, settings.bodyBytesMax(), false);
-        try (WebConfigFile emptyWebConfig = WebConfigFile.open(Optional.empty());
-                InProcessServer server = new NodeApi(
-                                warmUpServices, NodeConfig.Web.withDefaults(List.of()), emptyWebConfig, limits)
-                        .servePushesInProcess()) {
-            SampleRequests requests = new SampleRequests("Connection: close\r\n");
-            for (int group = 0;
-                    group < GROUPS && node.reader().latestView().position().sequence() < stopSequence;
-                    group++) {
-                server.send(requests.buildTextPush("PUT", group, 1));
-                server.send(requests.buildTextPush("PUT", group, 2));
-                server.send(requests.buildPing(group));
-                firstGroups.countDown();
+    private void run(WarmUpWorkload workload) throws Exception {
+        boolean usesC2 = CompilerPriority.isRequested();
+        int first = usesC2 ? C1_ROUNDS : FIRST_ROUNDS_WITHOUT_C2;
+        for (int round = 0; round < first && !isClosed(); round++) {
+            workload.runRound();
+        }
+        firstRounds.countDown();
+        if (usesC2) {
+            ready.await();
+            if (!closed.await(C2_DELAY_SECONDS, TimeUnit.SECONDS)) {
+                runWhileIdle(workload, C2_ROUNDS, DURATION_MAX);
+                logger.info("the warm-up has ended");
+            }
+        } else {
+            runWhileIdle(workload, C1_ROUNDS - first, DURATION_MAX);
+        }
+    }
+
+    /** Runs rounds whenever the node is idle, until they and the real commands suffice. Returns how many it has run. */
+    int runWhileIdle(WarmUpWorkload workload, int roundsMax, Duration durationMax) throws Exception {
+        long startNanos = System.nanoTime();
+        long sequence = sequence();
+        long commands = 0;
+        int rounds = 0;
+        while (!isClosed()
+                && rounds + commands / COMMANDS_PER_ROUND < roundsMax
+                && System.nanoTime() - startNanos < durationMax.toNanos()) {
+            boolean isServing = isServingRequests.getAsBoolean();
+            long previous = sequence;
+            // A follower has no requests of its own while it applies those of the other members.
+            sequence = sequence();
+            // Before readiness, the sequence also jumps when the node loads its store.
+            commands += ready.getCount() == 0 ? sequence - previous : 0;
+            if (isServing || sequence - previous > IDLE_COMMANDS_MAX) {
+                TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+            } else {
+                long roundStartNanos = System.nanoTime();
+                workload.runRound();
+                rounds++;
+                // Resting as long leaves CPU time to other programs, the more the busier the machine is.
+                TimeUnit.NANOSECONDS.sleep(System.nanoTime() - roundStartNanos);
             }
         }
-        return log.latestView();
+        return rounds;
+    }
+
+    private boolean isClosed() {
+        return closed.getCount() == 0;
+    }
+
+    private long sequence() {
+        return node.reader().latestView().position().sequence();
     }
 }

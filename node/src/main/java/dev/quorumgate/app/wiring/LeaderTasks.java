@@ -16,6 +16,7 @@ import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TableQuota;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -56,7 +57,7 @@ public final class LeaderTasks {
         SingleThreadExecutor thread = new SingleThreadExecutor("backlog");
         thread.schedulePeriodically(
                 BacklogResumer.INTERVAL_MILLIS,
-                new BacklogResumer(node::latestView, log::append, () -> isLeader(node), quota)::run);
+                new BacklogResumer(node::latestView, log::append, () -> isLeader(node), quota, Clock.systemUTC())::run);
         return thread;
     }
 

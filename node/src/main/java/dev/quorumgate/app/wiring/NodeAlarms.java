@@ -10,6 +10,7 @@ import dev.quorumgate.cluster.alarms.FsyncMonitor;
 import dev.quorumgate.cluster.alarms.HeapMonitor;
 import dev.quorumgate.cluster.alarms.HeapUsage;
 import dev.quorumgate.cluster.alarms.LeaderMonitor;
+import dev.quorumgate.cluster.alarms.SenderMemoryMonitor;
 import dev.quorumgate.cluster.health.HealthMonitor;
 import dev.quorumgate.cluster.leader.LeaderControlLoop;
 import dev.quorumgate.cluster.leader.PushAdmission;
@@ -67,6 +68,7 @@ public final class NodeAlarms implements PeerNotifications {
     private final DiskSpaceMonitor diskMonitor;
     private final HeapMonitor heapMonitor;
     private final FsyncMonitor fsyncMonitor;
+    private final SenderMemoryMonitor senderMonitor;
     private final LeaderMonitor leaderMonitor;
     private final LeaderControlLoop controlLoop;
 
@@ -143,6 +145,9 @@ public final class NodeAlarms implements PeerNotifications {
         healthState.setMemberPoller(poller::poll);
         thread.schedulePeriodically(ReportPoller.PERIOD_MILLIS, poller::poll);
 
+        senderMonitor = new SenderMemoryMonitor(
+                node::latestView, node::tableQuota, config.otlp().senderBytes(), Clock.systemUTC(), nodeName, registry);
+        thread.schedulePeriodically(SenderMemoryMonitor.CHECK_MILLIS, senderMonitor::check);
         monitors.register(
                 "health watch", new HealthMonitor(node, reports, registry, files.certificateExpiry()).start());
         SingleThreadExecutor fileThread = monitors.register("file watch", new SingleThreadExecutor("file-watch"));
@@ -235,6 +240,7 @@ public final class NodeAlarms implements PeerNotifications {
                         .join();
             case SLOW_DISK -> fsyncMonitor.isLatencyAcceptable();
             case NOMEMORY -> heapMonitor.hasHeadroom();
+            case SENDERS_FULL -> !senderMonitor.isFull();
             case BAD_CONFIG -> fileProblem.get().isEmpty();
             case DIVERGED, NO_LEADER, TWO_LEADERS, IMPAIRED -> false; // decided by the next periodic check
         };
@@ -248,7 +254,7 @@ public final class NodeAlarms implements PeerNotifications {
         heapUsage.registerState(node::latestView);
         heapUsage.limitTableQuota(node::tableQuota);
         heapUsage.limitTableQuota(
-                () -> new TableQuota(config.trashBytes(), config.otlp().senderBytes(), Long.MAX_VALUE));
+                () -> new TableQuota(config.trashBytes(), config.otlp().senderBytes(), Long.MAX_VALUE, Long.MAX_VALUE));
         heapUsage.register(HeapBudgets.Component.COMMANDS, node::pendingCommandBytes);
     }
 
@@ -256,7 +262,7 @@ public final class NodeAlarms implements PeerNotifications {
         return new HeapMonitor.ReadPath() {
             @Override
             public void limitCacheGrowth(long headroom) {
-                readMemory.cache().limitGrowth(headroom);
+                readMemory.limitCacheGrowth(headroom);
             }
 
             @Override

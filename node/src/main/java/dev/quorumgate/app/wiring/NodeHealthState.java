@@ -5,6 +5,7 @@ import dev.quorumgate.cluster.alarms.HeapUsage;
 import dev.quorumgate.cluster.leader.PushAdmission;
 import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.jobs.cache.JobCache;
 import dev.quorumgate.http.server.ReadMemoryBudget;
 import java.time.Clock;
 
@@ -28,6 +29,7 @@ public final class NodeHealthState {
         pushAdmission = new PushAdmission(
                 config.trashBytes(), config.otlp().senderBytes(), heapUsage::toReport, this::pollMembers);
         heapUsage.register(HeapBudgets.Component.SCRAPE_CACHE, readMemoryBudget.cache()::heapBytes);
+        heapUsage.register(HeapBudgets.Component.JOB_CACHE, JobCache.SHARED::heapBytes);
     }
 
     public AlarmRegistry alarmRegistry() {

@@ -129,6 +129,7 @@ public final class NodeReporter {
                 .setClockNanos(TimeUnit.SECONDS.toNanos(now.getEpochSecond()) + now.getNano())
                 .setLogFormatMax(LogFormat.NEWEST)
                 .setHeapBytes(alarms.heapReport().budgets().heapBytes())
+                .setGroupBytes(alarms.heapReport().groupBytes())
                 .setHeapIsTight(alarms.heapReport().isUnderPressure())
                 .setEntryBytesMax(node.entryBytesMax())
                 .addAllFollowers(

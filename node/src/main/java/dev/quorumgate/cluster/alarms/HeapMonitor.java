@@ -32,8 +32,14 @@ public final class HeapMonitor implements Closeable {
     /** The check interval while heap usage is at least {@link #AMPLE_BYTES} below the alarm threshold. */
     private static final long IDLE_CHECK_MILLIS = 1000;
 
-    /** The check interval between the full GCs that precede an alarm. It is short because pushes are still accepted. */
+    /**
+     * The check interval while the heap is filling up quickly, and between the full GCs that precede an alarm. It is
+     * short because pushes are still accepted.
+     */
     private static final long URGENT_CHECK_MILLIS = 50;
+
+    /** The number of checks for which the heap counts as filling up quickly, because GCs report usage in steps. */
+    private static final int FILLING_CHECKS = 10;
 
     private static final long AMPLE_BYTES = 256L << 20;
     /** The heap usage that raises the alarm. The remainder is for requests and for log entries being replicated. */
@@ -151,6 +157,7 @@ public final class HeapMonitor implements Closeable {
     private long storeBytesAtGc;
     private long usedBytesAtGc;
     private long lastUsed = -1;
+    private int fillingChecks;
 
     /**
      * True if the heap recovered during {@link Phase#SHRINKING_TABLES}, so that the next escalation resumes that phase.
@@ -209,7 +216,7 @@ public final class HeapMonitor implements Closeable {
 
     /** Returns the delay until the next heap check. */
     long periodMillis() {
-        if (phase != Phase.NORMAL && hasGrown) {
+        if (phase == Phase.NORMAL ? fillingChecks > 0 : hasGrown) {
             return URGENT_CHECK_MILLIS;
         }
         return raiseThresholdBytes - usedBytes.getAsLong() >= AMPLE_BYTES ? IDLE_CHECK_MILLIS : CHECK_MILLIS;
@@ -240,6 +247,13 @@ public final class HeapMonitor implements Closeable {
     /** Returns the bytes that count towards the alarm, and offers free memory to the caches. */
     private long measureUsedBytes() {
         long measured = usedBytes.getAsLong();
+        if (measured >= raiseThresholdBytes) {
+            fillingChecks = 0; // the escalation sets its own pace
+        } else if (lastUsed > 0 && measured + 2 * (measured - lastUsed) >= raiseThresholdBytes) {
+            fillingChecks = FILLING_CHECKS; // two more such steps would reach the threshold
+        } else {
+            fillingChecks = Math.max(0, fillingChecks - 1);
+        }
         if (measured != lastUsed) { // never offer the same headroom twice
             reads.limitCacheGrowth(Math.max(0, clearThresholdBytes - measured));
             lastUsed = measured;

@@ -5,6 +5,8 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.common.text.ByteCount;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.StateView;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,7 @@ import java.util.stream.Collectors;
  */
 public final class HeapUsage implements HeapMonitor.HeapContents {
     private static final int LISTED_COMPONENTS_MAX = 4;
+    private static final Duration SCAN_AGE_MAX = Duration.ofSeconds(1);
 
     private final HeapBudgets budgets;
     private final TableQuota quotaUnderPressure;
@@ -26,6 +29,9 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
     private volatile Supplier<StateView> latestView = () -> StateView.EMPTY;
     private volatile Supplier<TableQuota> quota;
     private volatile boolean isUnderPressure;
+    private long storeBytesAtScan;
+    private long seriesAtScan;
+    private long scanNanos;
 
     /**
      * The heap usage and budget of one component.
@@ -41,14 +47,17 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
      * @param senderBytes the value of {@code --otlp.sender-memory}
      */
     public HeapUsage(HeapBudgets budgets, long senderBytes) {
-        this.quotaUnderPressure = budgets.tableQuota(senderBytes, true);
+        this.quotaUnderPressure = budgets.tableQuota(senderBytes, 0, true);
         this.budgets = budgets;
-        this.quota = () -> budgets.tableQuota(senderBytes, false);
+        this.quota = () -> budgets.tableQuota(senderBytes, 0, false);
     }
 
     /** Returns the heap size and memory pressure, from which the leader chooses a {@link TableQuota}. */
     public NodeReport.Heap toReport() {
-        return new NodeReport.Heap(budgets, isUnderPressure);
+        // Measuring the groups takes a scan, and matters only once the senders are about to borrow memory.
+        boolean mayBorrow =
+                latestView.get().history().senders().bytes() > quota.get().senderBytes() / 2;
+        return new NodeReport.Heap(budgets, mayBorrow ? recentStoreBytes() : 0, isUnderPressure);
     }
 
     public void register(HeapBudgets.Component component, LongSupplier usedBytes) {
@@ -80,7 +89,7 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
     private long budgetOf(HeapBudgets.Component component) {
         return switch (component) {
             case TRASH -> quota.get().trashBytes();
-            case SENDERS -> quota.get().senderBytes();
+            case SENDERS -> quota.get().senderBytesMax();
             case KEYS -> quota.get().keys() * HeapBudgets.KEY_BYTES;
             default -> budgets.budgetOf(component);
         };
@@ -117,6 +126,28 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
         return StoreSizeEstimator.estimateBytes(latestView.get());
     }
 
+    /** Returns the estimated memory that neither the node itself nor the replicated state needs. */
+    public long freeBytes() {
+        TableQuota tables = latestView.get().history().usedQuota();
+        return budgets.heapBytes()
+                - HeapBudgets.BASE_BYTES
+                - recentStoreBytes()
+                - tables.trashBytes()
+                - tables.senderBytes()
+                - tables.keys() * HeapBudgets.KEY_BYTES;
+    }
+
+    /** Spares frequent large pushes a scan of all groups, as long as they add few series. */
+    private synchronized long recentStoreBytes() {
+        long series = latestView.get().seriesCount();
+        if (Math.abs(series - seriesAtScan) >= series / 100 || System.nanoTime() - scanNanos > SCAN_AGE_MAX.toNanos()) {
+            storeBytesAtScan = storeBytes();
+            seriesAtScan = series;
+            scanNanos = System.nanoTime();
+        }
+        return storeBytesAtScan;
+    }
+
     /**
      * Returns the memory used by requests, excluding parsers. Parsers reserve for the worst case, so one client that
      * sends large pushes could otherwise mask a full heap.
@@ -132,7 +163,7 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
 
     @Override
     public boolean canShrinkTables() {
-        return !latestView.get().history().usedQuota().fitsInto(quotaUnderPressure);
+        return latestView.get().exceeds(quotaUnderPressure, Instant.now());
     }
 
     @Override

@@ -38,7 +38,9 @@ public record Alarm(Kind kind, String member, Instant since, String detail) {
         /** Both the node and another member act as leader. */
         TWO_LEADERS,
         /** The node is degraded, for example because its disk hangs. */
-        IMPAIRED
+        IMPAIRED,
+        /** The OTLP processes that keep exporting fill the memory for senders, so new processes are rejected. */
+        SENDERS_FULL
     }
 
     /** Converts a protobuf alarm, or returns empty if this version does not know the alarm kind. */

@@ -55,6 +55,8 @@ public record HeapBudgets(long heapBytes) {
         KEYS("idempotency keys", 2, (long) IdempotencyKeys.KEYS_MAX * KEY_BYTES),
         /** Cached blocks of rendered scrape output. */
         SCRAPE_CACHE("the scrape cache", 8, NO_CAP),
+        /** Cached states of jobs and checks. */
+        JOB_CACHE("the job cache", 4, NO_CAP),
         /** Replaced groups that in-progress responses still retain. */
         OLD_VIEWS("slow responses", 4, NO_CAP);
 
@@ -89,7 +91,7 @@ public record HeapBudgets(long heapBytes) {
 
         /** Returns whether the component uses only spare memory, and releases it when the heap fills up. */
         public boolean isReclaimable() {
-            return this == SCRAPE_CACHE || this == OLD_VIEWS;
+            return this == SCRAPE_CACHE || this == JOB_CACHE || this == OLD_VIEWS;
         }
     }
 
@@ -134,7 +136,7 @@ public record HeapBudgets(long heapBytes) {
      * and its replacement.
      */
     public long uncompressedBytesMax() {
-        return uncompressedBytesMax(tableQuota(0, false));
+        return uncompressedBytesMax(tableQuota(0, 0, false));
     }
 
     /**
@@ -157,13 +159,16 @@ public record HeapBudgets(long heapBytes) {
      * Returns the quota for the trash, OTLP senders and idempotency keys.
      *
      * @param senderFlagBytes the value of {@code --otlp.sender-memory}
+     * @param groupBytes the heap usage of the groups, which live senders cannot borrow
      * @param isUnderPressure true if the heap is so full that pushes are about to be rejected
      */
-    public TableQuota tableQuota(long senderFlagBytes, boolean isUnderPressure) {
+    public TableQuota tableQuota(long senderFlagBytes, long groupBytes, boolean isUnderPressure) {
         int divisor = isUnderPressure ? PRESSURE_DIVISOR : 1;
         return new TableQuota(
                 budgetOf(Component.TRASH) / divisor,
                 senderBytesMax(senderFlagBytes) / divisor,
-                budgetOf(Component.KEYS) / KEY_BYTES / divisor);
+                budgetOf(Component.KEYS) / KEY_BYTES / divisor,
+                // The other half of the heap remains for requests, of which one may need all.
+                isUnderPressure ? 0 : Math.max(0, heapBytes - exclusiveParseBytesMax() - BASE_BYTES - groupBytes));
     }
 }

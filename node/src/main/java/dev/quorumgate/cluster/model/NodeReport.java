@@ -214,7 +214,7 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     }
 
     public Heap heap() {
-        return new Heap(new HeapBudgets(message.getHeapBytes()), message.getHeapIsTight());
+        return new Heap(new HeapBudgets(message.getHeapBytes()), message.getGroupBytes(), message.getHeapIsTight());
     }
 
     /** Returns why the leader rejects pushes, or empty if pushes are accepted or the node is not the leader. */
@@ -259,11 +259,12 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
     /**
      * A node's heap budgets and memory pressure.
      *
+     * @param groupBytes the estimated size of the groups, or 0 while the OTLP senders need no more than their budget
      * @param isUnderPressure true if the heap is so full that the replicated tables should shrink
      */
-    public record Heap(HeapBudgets budgets, boolean isUnderPressure) {
+    public record Heap(HeapBudgets budgets, long groupBytes, boolean isUnderPressure) {
         public TableQuota tableQuota(long senderBytes) {
-            return budgets.tableQuota(senderBytes, isUnderPressure);
+            return budgets.tableQuota(senderBytes, groupBytes, isUnderPressure);
         }
     }
 }

@@ -41,7 +41,8 @@ public final class BoundedFileReader {
         }
     }
 
-    private static byte[] readBytes(InputStream in) throws IOException {
+    /** Reads at most 1 MiB from a stream, and fails if there is more. */
+    public static byte[] readBytes(InputStream in) throws IOException {
         byte[] bytes = in.readNBytes(BYTES_MAX + 1);
         if (bytes.length > BYTES_MAX) {
             throw new IOException("it has more than " + BYTES_MAX + " bytes; is it the right file?");

@@ -1,6 +1,7 @@
 package dev.quorumgate.common.tree;
 
 import java.util.Arrays;
+import java.util.BitSet;
 
 /** Copy-on-write array operations. Each method returns a new array and leaves its arguments unchanged. */
 final class ArrayEdits {
@@ -28,6 +29,15 @@ final class ArrayEdits {
         System.arraycopy(array, 0, copy, 0, array.length);
         copy[position] = element;
         return copy;
+    }
+
+    static Object[] select(Object[] array, BitSet positions) {
+        Object[] selected = new Object[positions.cardinality()];
+        for (int i = 0, position = -1; i < selected.length; i++) {
+            position = positions.nextSetBit(position + 1);
+            selected[i] = array[position];
+        }
+        return selected;
     }
 
     static <T> T[] concat(T[] first, T[] second) {

@@ -2,10 +2,14 @@ package dev.quorumgate.common.tree;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +29,48 @@ public final class Leaf<K, V> extends Node<K, V> {
     /** Cached values that readers have computed from this leaf. Written only while synchronized on the leaf. */
     private volatile List<Object> cache = List.of();
 
+    /** The latest results of {@link #mapValues}. Written only while synchronized on the leaf. */
+    private volatile @Nullable Mapping mapping;
+
+    private enum Pending {
+        RESULT
+    }
+
+    /** One result for each entry. Unless the mapping is complete, the result of a changed entry is pending. */
+    private static final class Mapping {
+        final Class<?> purpose;
+        final long version;
+        final Object[] results;
+        final boolean isComplete;
+
+        Mapping(Class<?> purpose, long version, Object[] results, boolean isComplete) {
+            this.purpose = purpose;
+            this.version = version;
+            this.results = results;
+            this.isComplete = isComplete;
+        }
+
+        boolean isFor(Class<?> otherPurpose, long otherVersion) {
+            return purpose == otherPurpose && version == otherVersion;
+        }
+
+        Mapping edit(Object[] editedResults) {
+            return new Mapping(purpose, version, editedResults, /* isComplete= */ false);
+        }
+    }
+
     Leaf(Object[] keys, Object[] values) {
         this.keys = keys;
         this.values = values;
+    }
+
+    /** Creates an edited copy of a leaf. The same edit keeps the mapped results in line with the entries. */
+    private Leaf(Object[] keys, Object[] values, Leaf<K, V> original, UnaryOperator<Object[]> edit) {
+        this(keys, values);
+        Mapping inherited = original.mapping;
+        if (inherited != null) {
+            this.mapping = inherited.edit(edit.apply(inherited.results));
+        }
     }
 
     static <K, V> Leaf<K, V> of(K key, V value) {
@@ -74,6 +117,37 @@ public final class Leaf<K, V> extends Node<K, V> {
         }
     }
 
+    /**
+     * Returns the result of a function for each value, in leaf order. Later versions of the leaf reuse the results for
+     * their unchanged entries. Adjacent equal results share one instance.
+     *
+     * <p>A leaf caches the results of one function, which {@code purpose} and {@code version} must identify.
+     */
+    @SuppressWarnings("unchecked") // the purpose determines the type
+    public <T> List<T> mapValues(Class<?> purpose, long version, Function<? super V, ? extends T> function) {
+        Mapping known = mapping;
+        if (known == null || !known.isComplete || !known.isFor(purpose, version)) {
+            known = completeMapping(purpose, version, function);
+        }
+        return (List<T>) Collections.unmodifiableList(Arrays.asList(known.results));
+    }
+
+    private synchronized Mapping completeMapping(Class<?> purpose, long version, Function<? super V, ?> function) {
+        Mapping known = mapping;
+        Object[] results = known != null && known.isFor(purpose, version)
+                ? Arrays.copyOf(known.results, values.length)
+                : Collections.nCopies(values.length, Pending.RESULT).toArray();
+        for (int i = 0; i < results.length; i++) {
+            if (results[i] == Pending.RESULT) {
+                Object result = function.apply(value(i));
+                results[i] = i > 0 && Objects.equals(result, results[i - 1]) ? results[i - 1] : result;
+            }
+        }
+        Mapping complete = new Mapping(purpose, version, results, /* isComplete= */ true);
+        mapping = complete;
+        return complete;
+    }
+
     private <T> @Nullable T findCached(Class<T> type) {
         for (Object value : cache) {
             if (type.isInstance(value)) {
@@ -89,13 +163,19 @@ public final class Leaf<K, V> extends Node<K, V> {
     }
 
     Leaf<K, V> withValue(int position, V value) {
-        return new Leaf<>(keys, ArrayEdits.replace(values, position, value));
+        Object[] replaced = ArrayEdits.replace(values, position, value);
+        return mapping == null
+                ? new Leaf<>(keys, replaced)
+                : new Leaf<>(keys, replaced, this, results -> ArrayEdits.replace(results, position, Pending.RESULT));
     }
 
     InsertResult<K, V> insert(int position, K key, V value) {
         if (keys.length < SIZE_MAX) {
-            return InsertResult.of(
-                    new Leaf<>(ArrayEdits.insert(keys, position, key), ArrayEdits.insert(values, position, value)));
+            return InsertResult.of(new Leaf<>(
+                    ArrayEdits.insert(keys, position, key),
+                    ArrayEdits.insert(values, position, value),
+                    this,
+                    results -> ArrayEdits.insert(results, position, Pending.RESULT)));
         }
         if (position == keys.length) {
             // Keeps leaves full when keys are inserted in ascending order, as when the store is loaded.
@@ -114,7 +194,11 @@ public final class Leaf<K, V> extends Node<K, V> {
     Leaf<K, V> remove(int position) {
         return keys.length == 1
                 ? null
-                : new Leaf<>(ArrayEdits.remove(keys, position), ArrayEdits.remove(values, position));
+                : new Leaf<>(
+                        ArrayEdits.remove(keys, position),
+                        ArrayEdits.remove(values, position),
+                        this,
+                        results -> ArrayEdits.remove(results, position));
     }
 
     @Override
@@ -135,25 +219,28 @@ public final class Leaf<K, V> extends Node<K, V> {
     @Override
     @Nullable
     Node<K, V> filter(Predicate<? super K> isKept) {
-        Object[] keptKeys = new Object[keys.length];
-        Object[] keptValues = new Object[keys.length];
-        int keptCount = 0;
+        BitSet kept = new BitSet(keys.length);
         for (int i = 0; i < keys.length; i++) {
-            if (isKept.test(key(i))) {
-                keptKeys[keptCount] = keys[i];
-                keptValues[keptCount++] = values[i];
-            }
+            kept.set(i, isKept.test(key(i)));
         }
-        if (keptCount == keys.length) {
+        if (kept.cardinality() == keys.length) {
             return this;
         }
-        return keptCount == 0
+        return kept.isEmpty()
                 ? null
-                : new Leaf<>(Arrays.copyOf(keptKeys, keptCount), Arrays.copyOf(keptValues, keptCount));
+                : new Leaf<>(
+                        ArrayEdits.select(keys, kept),
+                        ArrayEdits.select(values, kept),
+                        this,
+                        results -> ArrayEdits.select(results, kept));
     }
 
     private Leaf<K, V> slice(int from, int to) {
-        return new Leaf<>(Arrays.copyOfRange(keys, from, to), Arrays.copyOfRange(values, from, to));
+        return new Leaf<>(
+                Arrays.copyOfRange(keys, from, to),
+                Arrays.copyOfRange(values, from, to),
+                this,
+                results -> Arrays.copyOfRange(results, from, to));
     }
 
     /**

@@ -7,6 +7,7 @@ import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
@@ -40,6 +41,11 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
             level.add(new Leaf<>(
                     keys.subList(from, to).toArray(), values.subList(from, to).toArray()));
         }
+        return ofLeaves(order, level);
+    }
+
+    private static <K, V> SortedTree<K, V> ofLeaves(Comparator<? super K> order, List<Node<K, V>> leaves) {
+        List<Node<K, V>> level = leaves;
         while (level.size() > 1) {
             List<Node<K, V>> parents = new ArrayList<>();
             for (int from = 0; from < level.size(); from += Branch.CHILDREN_MAX) {
@@ -159,6 +165,22 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
         return new SortedTree<>(order, root == null ? null : root.filter(isKept));
     }
 
+    /**
+     * Like {@link #filter}, for a predicate that accepts only adjacent keys, from {@code first} on. The other entries
+     * cost no time.
+     */
+    public SortedTree<K, V> range(K first, Predicate<? super K> isInRange) {
+        List<Node<K, V>> leaves = new ArrayList<>();
+        for (Leaf<K, V> leaf : leavesFrom(first)) {
+            Optional.ofNullable(leaf.filter(isInRange)).ifPresent(leaves::add);
+            K last = leaf.key(leaf.size() - 1);
+            if (order.compare(last, first) >= 0 && !isInRange.test(last)) {
+                break;
+            }
+        }
+        return ofLeaves(order, leaves);
+    }
+
     /** Calls {@code action} with each entry in ascending order of keys. */
     public void forEachEntry(BiConsumer<? super K, ? super V> action) {
         for (Leaf<K, V> leaf : this) {
@@ -172,12 +194,13 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
     public void visitFrom(K first, BiPredicate<? super K, ? super V> visitor) {
         LeafIterator<K, V> leaves = new LeafIterator<>(root, first, order);
         boolean shouldContinue = true;
+        boolean isBeforeFirst = true;
         while (shouldContinue && leaves.hasNext()) {
             Leaf<K, V> leaf = leaves.next();
             // Only the first leaf can have lower keys.
             for (int position = 0; shouldContinue && position < leaf.size(); position++) {
-                shouldContinue = order.compare(leaf.key(position), first) < 0
-                        || visitor.test(leaf.key(position), leaf.value(position));
+                isBeforeFirst = isBeforeFirst && order.compare(leaf.key(position), first) < 0;
+                shouldContinue = isBeforeFirst || visitor.test(leaf.key(position), leaf.value(position));
             }
         }
     }

@@ -1,8 +1,9 @@
 package dev.quorumgate.common.tree;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Retains only the k smallest elements offered, so that one page of a long list can be sorted without holding the whole
@@ -12,25 +13,42 @@ public final class TopK<T> {
     private final Comparator<T> order;
     private final int limit;
 
-    /** A max-heap of the retained elements, so that the head is the next element to evict. */
-    private final PriorityQueue<T> heap;
+    /** Sorted and truncated only when full, which is faster than a heap if the elements arrive nearly in order. */
+    private final List<T> candidates = new ArrayList<>();
+
+    /** The largest element that the last truncation kept. */
+    private @Nullable T bound;
 
     public TopK(Comparator<T> order, int limit) {
         this.order = order;
         this.limit = limit;
-        this.heap = new PriorityQueue<>(order.reversed());
     }
 
+    /** Offers an element. Among equal elements, the first ones are retained. */
     public void offer(T element) {
-        if (heap.size() < limit) {
-            heap.add(element);
-        } else if (!heap.isEmpty() && order.compare(element, heap.element()) < 0) {
-            heap.remove();
-            heap.add(element);
+        if (limit == 0 || (bound != null && order.compare(element, bound) >= 0)) {
+            return;
+        }
+        if (limit == 1) {
+            bound = element;
+            candidates.clear();
+        }
+        candidates.add(element);
+        if (candidates.size() >= 2L * limit) {
+            sortAndTruncate();
         }
     }
 
     public List<T> toSortedList() {
-        return heap.stream().sorted(order).toList();
+        sortAndTruncate();
+        return List.copyOf(candidates);
+    }
+
+    private void sortAndTruncate() {
+        candidates.sort(order);
+        if (candidates.size() >= limit && limit > 0) {
+            candidates.subList(limit, candidates.size()).clear();
+            bound = candidates.get(limit - 1);
+        }
     }
 }

@@ -1,11 +1,9 @@
 package dev.quorumgate.common.yaml;
 
 import dev.quorumgate.common.text.ValidationErrors;
-import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.nodes.MappingNode;
@@ -22,6 +20,8 @@ import org.yaml.snakeyaml.reader.ReaderException;
  */
 public final class YamlFile {
     private static final int NESTING_MAX = 20;
+    private static final int VALUES_MAX = 50_000;
+    private static final int REPEATED_SIZE_MAX = 256 << 10;
 
     private YamlFile() {}
 
@@ -33,8 +33,10 @@ public final class YamlFile {
             String text, Path file, String exampleKey, ValidationErrors<SourcePosition> errors) {
         LoaderOptions options = new LoaderOptions();
         options.setNestingDepthLimit(NESTING_MAX);
+        options.setMaxAliasesForCollections(VALUES_MAX); // their size is limited instead
         try {
-            Node node = new Yaml(options).compose(new StringReader(text));
+            Node node = BoundedYamlParser.newComposer(text, options, VALUES_MAX, REPEATED_SIZE_MAX)
+                    .getSingleNode();
             if (node == null || node.getTag().equals(Tag.NULL)) {
                 return Optional.empty();
             }
@@ -43,6 +45,8 @@ public final class YamlFile {
             }
             errors.add(
                     SourcePosition.of(file, node.getStartMark()), "expected a mapping, such as '" + exampleKey + ":'");
+        } catch (BoundedYamlParser.TooLargeException e) {
+            errors.add(SourcePosition.of(file, e.getProblemMark()), e.getProblem());
         } catch (MarkedYAMLException e) {
             errors.add(
                     e.getProblemMark() == null

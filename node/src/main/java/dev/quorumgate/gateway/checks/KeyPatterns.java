@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.checks;
 
+import com.google.common.base.CharMatcher;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import java.util.ArrayList;
@@ -41,9 +42,12 @@ public final class KeyPatterns {
     private static final Pattern BUILD_LABEL = Pattern.compile(
             "run|build|pipeline|(\\w+_)?(run|build|pipeline)_?(id|iid|number)|ci_(run|build)|ci_job_?(id|number)");
 
-    private static final Pattern NUMBER = Pattern.compile("\\d+");
+    private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
 
     private static final Set<String> NODE_LABELS = Set.of("node", "node_name", "k8s_node_name");
+    /** Every pod name ends in a dash and at most five characters, which spares most values the patterns. */
+    private static final int SUFFIX_LENGTH_MAX = 6;
+
     private static final int LENGTH_MIN = 12;
     private static final int LENGTH_MAX = 253;
 
@@ -83,6 +87,7 @@ public final class KeyPatterns {
         boolean isPodLabel = label.name().contains("pod");
         if ((value.length() < LENGTH_MIN && !isPodLabel)
                 || value.length() > LENGTH_MAX
+                || value.indexOf('-', value.length() - SUFFIX_LENGTH_MAX) < 0
                 || label.name().equals(GroupingKey.JOB)) {
             return value;
         }
@@ -116,7 +121,8 @@ public final class KeyPatterns {
 
     private static boolean isBuildNumber(Label label) {
         return label.name().length() + label.value().length() <= LENGTH_MAX
-                && NUMBER.matcher(label.value()).matches()
+                && !label.value().isEmpty()
+                && DIGITS.matchesAllOf(label.value())
                 && BUILD_LABEL.matcher(label.name()).matches();
     }
 }

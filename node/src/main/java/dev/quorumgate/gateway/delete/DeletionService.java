@@ -11,6 +11,7 @@ import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.rules.Permission;
@@ -199,8 +200,8 @@ public final class DeletionService {
     }
 
     /**
-     * Counts the groups whose deletion would evict an earlier version from the trash, which keeps only one version per
-     * group.
+     * Counts the groups whose deletion would evict an earlier version from the trash, which keeps only one version of
+     * a group without totals.
      */
     public static long countTrashEvictions(List<Group> groups, StateView view) {
         long nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
@@ -209,6 +210,8 @@ public final class DeletionService {
                 .flatMap(group ->
                         Stream.ofNullable(view.history().trash().byKey().get(group.key())))
                 .filter(trashed -> trashed.group().wasPushed() && !trashed.isExpired(nowNanos))
+                .filter(trashed -> view.logFormat() < LogFormat.LASTING_RUNS
+                        || !trashed.group().isAggregated(view.rules().document()))
                 .count();
     }
 

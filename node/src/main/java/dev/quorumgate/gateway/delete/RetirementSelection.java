@@ -88,8 +88,7 @@ final class RetirementSelection {
                         .toList(),
                 view);
         if (evictedCount > 0) {
-            warnings.add("this evicts an earlier version of " + evictedCount
-                    + " of these groups from the trash, with its totals");
+            warnings.add("this evicts an earlier version of " + evictedCount + " of these groups from the trash");
         }
         return warnings;
     }

@@ -6,6 +6,7 @@ import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushPolicy;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -35,7 +36,10 @@ public record TrashRestore(
      */
     static CompletableFuture<TrashRestore> run(
             TrashQuery.Result matches, PushPolicy rules, Function<Command, CompletableFuture<Outcome>> append) {
-        CompletableFuture<TrashRestore> result = append.apply(Command.Restore.of(matches.groupKeys(), rules))
+        // Earlier deletions exist only once every member can read deletion IDs.
+        List<Long> deletionIds = matches.hasEarlier() ? matches.deletionIds() : List.of();
+        CompletableFuture<TrashRestore> result = append.apply(
+                        new Command.Restore(matches.groupKeys(), deletionIds, rules.checked(), rules.storeLimits()))
                 .thenApply(outcome -> fromGroupOutcome(outcome, matches));
         for (TrashQuery.SeriesDeletion deletion : matches.seriesDeletions()) {
             Command command =

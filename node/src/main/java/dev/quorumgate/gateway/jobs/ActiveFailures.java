@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.jobs;
 import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.runs.RefusedGroups;
@@ -43,6 +44,17 @@ final class ActiveFailures {
                 .reduce(FailureCause::mostRecent);
     }
 
+    /** Returns the check's latest failed run that has output, even if the check has since recovered. */
+    static Optional<FailureCause> findLastOutput(CheckRuns check) {
+        return check.isFailureFree()
+                ? Optional.empty()
+                : check.withoutOldSuccesses().results().stream()
+                        .filter(RunResult::affectsState)
+                        .flatMap(report -> Stream.ofNullable(report.failure()))
+                        .filter(cause -> !cause.output().isEmpty() && cause.cause() == FailureCause.Cause.EXIT_CODE)
+                        .reduce(FailureCause::mostRecent);
+    }
+
     static Optional<Failure> findFailure(CheckRuns check) {
         Failure latest = null;
         for (List<RunResult> runs : recentFailedHistories(check)) {
@@ -74,7 +86,7 @@ final class ActiveFailures {
      * has run since. Such a group is probably named after its run, so no later push could clear the failure.
      */
     private static boolean isRefusalOfOldRun(CheckRuns check, RunResult refusal) {
-        return check.nowNanos() - refusal.timeNanos() > RefusedGroups.RETENTION.toNanos()
+        return check.clock().isAfter(refusal.timeNanos() + RefusedGroups.RETENTION.toNanos())
                 && check.policy().usesLearnedInterval()
                 && !check.job().runCounters().hasPinged()
                 && check.hasRunOnce()

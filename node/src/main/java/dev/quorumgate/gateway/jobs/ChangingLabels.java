@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.checks.AlertLabels;
+import dev.quorumgate.gateway.jobs.policy.CheckKey;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.JobSettings;
@@ -8,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -47,6 +49,11 @@ final class ChangingLabels {
 
     /** Returns the labels that distinguish checks that ran only once: those with the most values, if any. */
     static List<String> findAmong(List<CheckRuns> checks) {
+        LongSummaryStatistics times =
+                checks.stream().mapToLong(CheckRuns::lastRunNanos).summaryStatistics();
+        if (times.getMax() - times.getMin() < checks.get(0).runWindowNanos()) {
+            return List.of(); // they took part in the same run, as hosts do
+        }
         Map<String, Set<String>> values = new TreeMap<>();
         checks.forEach(check -> check.check()
                 .stableLabels()

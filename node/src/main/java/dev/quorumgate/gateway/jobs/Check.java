@@ -1,6 +1,9 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.policy.CheckKey;
+import dev.quorumgate.gateway.jobs.policy.JobPolicy;
+import dev.quorumgate.gateway.jobs.policy.JobPolicyFactory;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.JobSettings;

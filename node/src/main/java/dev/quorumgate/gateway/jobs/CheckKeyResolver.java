@@ -1,16 +1,17 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.jobs.policy.CheckKey;
+import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.JobSettings;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Assigns a job's groups to checks according to {@code run_labels}. The run labels sent with one group's ping also
@@ -29,22 +30,55 @@ final class CheckKeyResolver {
     /** The new {@code run_labels} for each check key whose list a ping has replaced. */
     private final Map<CheckKey, List<String>> replacements = new HashMap<>();
 
-    private final Map<Long, CheckKey> keysByHash = new HashMap<>();
+    private final long listCount;
 
-    CheckKeyResolver(List<GroupRuns> groups) {
-        List<GroupRuns> withRunLabels = new ArrayList<>();
-        Set<List<String>> lists = new HashSet<>();
-        for (GroupRuns group : groups) {
-            Optional<List<String>> names = group.groupPolicy().pingSettings().runLabels();
-            if (names.isPresent()) {
-                withRunLabels.add(group);
-                lists.add(names.get());
+    CheckKeyResolver(Stream<GroupRuns> groups) {
+        List<GroupRuns> withRunLabels = groups.filter(
+                        group -> group.groupPolicy().pingSettings().runLabels().isPresent())
+                .toList();
+        this.listCount = withRunLabels.stream()
+                .map(group -> group.groupPolicy().pingSettings().runLabels())
+                .distinct()
+                .count();
+        // The order matters only if one list can replace another.
+        if (listCount > 1) {
+            Check.groupsWithPingSettings(withRunLabels).forEach(this::registerRunLabels);
+            return;
+        }
+        Set<Long> registered = new HashSet<>();
+        for (GroupRuns group : withRunLabels) {
+            if (!followsOwnPings(group.groupPolicy())
+                    || registered.add(group.groupPolicy().checkKeyHashOf(group.key()))) {
+                registerRunLabels(group);
             }
         }
-        // The order matters only if one list can replace another.
-        for (GroupRuns group : lists.size() > 1 ? Check.groupsWithPingSettings(withRunLabels) : withRunLabels) {
-            registerRunLabels(group);
+    }
+
+    private static boolean followsOwnPings(GroupPolicy policy) {
+        return policy.pingSettings().runLabels().isPresent()
+                && policy.pingSettings().runLabels().equals(policy.jobPolicy().runLabels());
+    }
+
+    /**
+     * Returns false if each group's own policy gives its check key, because all groups have sent the same run labels,
+     * or no label is ignored at all.
+     */
+    @SuppressWarnings("ReferenceEquality") // adjacent groups share their policy
+    static boolean isNeeded(List<GroupPolicy> policies) {
+        boolean listsDiffer = false;
+        boolean ignoresLabels = false;
+        GroupPolicy previous = null;
+        for (GroupPolicy policy : policies) {
+            if (policy != previous) {
+                Optional<List<String>> names = policy.pingSettings().runLabels();
+                listsDiffer |= previous != null
+                        && !names.equals(previous.pingSettings().runLabels());
+                ignoresLabels |=
+                        policy.checkKeyHash() != 0 || !names.orElse(List.of()).isEmpty();
+                previous = policy;
+            }
         }
+        return listsDiffer && ignoresLabels;
     }
 
     /**
@@ -54,7 +88,7 @@ final class CheckKeyResolver {
         List<String> names = group.groupPolicy().pingSettings().runLabels().orElseThrow();
         keysByRunLabels.forEach((earlierNames, keys) -> {
             if (!earlierNames.equals(names)) {
-                CheckKey checkKey = keyWithoutLabels(group.key(), group.groupPolicy(), earlierNames);
+                CheckKey checkKey = CheckKey.withoutLabels(group.key(), earlierNames);
                 if (keys.remove(checkKey) != null) {
                     replacements.put(checkKey, names);
                 }
@@ -66,37 +100,18 @@ final class CheckKeyResolver {
             keysByRunLabels
                     .computeIfAbsent(names, any -> new HashMap<>())
                     .merge(
-                            keyWithoutLabels(group.key(), group.groupPolicy(), names),
+                            CheckKey.withoutLabels(group.key(), names),
                             group.group().runs().pingSettings().orElseThrow().latestNanos(),
                             Math::max);
         }
     }
 
-    /**
-     * Returns whether pings have set non-empty {@code run_labels}, so that groups omitted by sampling may belong to
-     * checks in the sample.
-     */
-    boolean mayMergeGroups() {
-        return keysByRunLabels.keySet().stream().anyMatch(names -> !names.isEmpty());
-    }
-
-    Map<CheckKey, List<GroupRuns>> groupByCheckKey(List<GroupRuns> groups) {
-        Map<CheckKey, List<GroupRuns>> byCheckKey = new HashMap<>();
-        List<GroupRuns> members = new ArrayList<>();
-        GroupPolicy previous = null;
-        for (GroupRuns group : groups) {
-            GroupPolicy groupPolicy = group.groupPolicy();
-            boolean isSameCheck = keysByRunLabels.isEmpty()
-                    && groupPolicy.checkKeyHash() != 0
-                    && Objects.equals(groupPolicy, previous)
-                    && groupPolicy.pingSettings().runLabels().isEmpty();
-            if (!isSameCheck) {
-                members = byCheckKey.computeIfAbsent(resolve(group.key(), groupPolicy), any -> new ArrayList<>());
-            }
-            members.add(group);
-            previous = groupPolicy;
+    /** Returns the hash of the key that {@link #resolve} returns, usually without building the key. */
+    long resolveHash(GroupingKey key, GroupPolicy groupPolicy) {
+        if (listCount == 0 || (listCount == 1 && followsOwnPings(groupPolicy))) {
+            return groupPolicy.checkKeyHashOf(key);
         }
-        return byCheckKey;
+        return resolve(key, groupPolicy).labels().hash64();
     }
 
     /**
@@ -111,7 +126,7 @@ final class CheckKeyResolver {
         CheckKey latest = null;
         long latestNanos = -1;
         for (Map.Entry<List<String>, Map<CheckKey, Long>> entry : keysByRunLabels.entrySet()) {
-            CheckKey checkKey = keyWithoutLabels(key, groupPolicy, entry.getKey());
+            CheckKey checkKey = CheckKey.withoutLabels(key, entry.getKey());
             long declaredNanos = entry.getValue().getOrDefault(checkKey, -1L);
             if (declaredNanos > latestNanos) {
                 latest = checkKey;
@@ -131,17 +146,8 @@ final class CheckKeyResolver {
                 : CheckKey.withoutLabels(key, names);
     }
 
-    private CheckKey keyWithoutLabels(GroupingKey key, GroupPolicy groupPolicy, List<String> names) {
-        return names.equals(groupPolicy.jobPolicy().runLabels().orElse(null))
-                ? keyFromPolicy(key, groupPolicy)
-                : CheckKey.withoutLabels(key, names);
-    }
-
     /** Returns the check key according to the group's policy alone, ignoring other groups' pings. */
-    private CheckKey keyFromPolicy(GroupingKey key, GroupPolicy groupPolicy) {
-        return groupPolicy.checkKeyHash() == 0
-                ? new CheckKey(key)
-                : keysByHash.computeIfAbsent(
-                        groupPolicy.checkKeyHash(), any -> CheckKey.of(key, groupPolicy.jobPolicy()));
+    private static CheckKey keyFromPolicy(GroupingKey key, GroupPolicy groupPolicy) {
+        return groupPolicy.checkKeyHash() == 0 ? new CheckKey(key) : CheckKey.of(key, groupPolicy.jobPolicy());
     }
 }

@@ -1,21 +1,26 @@
 package dev.quorumgate.gateway.jobs;
 
 import com.google.common.base.Suppliers;
+import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
+import dev.quorumgate.gateway.jobs.policy.CheckKey;
+import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.gateway.schedule.Schedule;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.view.Group;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -35,8 +40,7 @@ final class CheckRuns {
 
     private final Check check;
     private final JobSnapshot job;
-    private final Instant now;
-    private final long nowNanos;
+    private final EvaluationClock clock;
     private final Supplier<Duration> defaultLimit;
 
     /** The results that depend on the clock: unfinished runs, and the age of {@code last_success}. */
@@ -52,18 +56,17 @@ final class CheckRuns {
     private long lastRunNanos;
     private long longestGapSeconds;
 
-    CheckRuns(Check check, JobSnapshot job, Instant now) {
-        this(check, job, now, Suppliers.memoize(() -> StartedRuns.learnLimit(check, job)));
+    CheckRuns(Check check, JobSnapshot job, EvaluationClock clock) {
+        this(check, job, clock, Suppliers.memoize(() -> StartedRuns.learnLimit(check, job)));
     }
 
     /** Creates the runs of part of a check, whose default time limit is learned from the whole check. */
-    CheckRuns(Check check, JobSnapshot job, Instant now, Supplier<Duration> defaultLimit) {
+    CheckRuns(Check check, JobSnapshot job, EvaluationClock clock, Supplier<Duration> defaultLimit) {
         this.defaultLimit = defaultLimit;
         this.check = check;
         this.job = job;
-        this.now = now;
-        this.nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
-        this.startedRuns = new StartedRuns(check, job, nowNanos, defaultLimit);
+        this.clock = clock;
+        this.startedRuns = new StartedRuns(check, job, clock, defaultLimit);
         int remaining = check.groups().size();
         for (GroupRuns runs : check.groups()) {
             if (!runs.groupPolicy().isFailureFree()) {
@@ -88,7 +91,7 @@ final class CheckRuns {
         Group group = runs.group();
         Optional<Long> unsuccessfulFrom = schedule()
                 .map(schedule -> Deadline.of(schedule.nextDueTime(successSeconds), policy().grace(), List.of()))
-                .filter(due -> successSeconds != 0 && due.isOverdue(now))
+                .filter(due -> successSeconds != 0 && clock.isOverdue(due))
                 .map(due -> TimeUnit.SECONDS.toNanos((successSeconds + due.expected()) / 2))
                 .filter(from -> group.pushTimeNanos() >= from);
         FailureCause failure = successSeconds == 0
@@ -133,8 +136,8 @@ final class CheckRuns {
         return check;
     }
 
-    long nowNanos() {
-        return nowNanos;
+    EvaluationClock clock() {
+        return clock;
     }
 
     JobSnapshot job() {
@@ -152,7 +155,7 @@ final class CheckRuns {
     List<RunResult> results() {
         if (results == null) {
             List<RunResult> allResults = new ArrayList<>();
-            check.groups().forEach(each -> allResults.addAll(each.collectResults(nowNanos)));
+            check.groups().forEach(each -> allResults.addAll(each.collectResults(clock)));
             for (RunResult hung : timeDependentResults) {
                 if (hung.source() == RunResult.Source.PROCESS) {
                     allResults.removeIf(each -> each.source() == hung.source()
@@ -185,7 +188,33 @@ final class CheckRuns {
         }
         return kept.size() == check.groups().size()
                 ? this
-                : new CheckRuns(new Check(check.key(), policy(), check.pingSettings(), kept), job, now, defaultLimit);
+                : new CheckRuns(new Check(check.key(), policy(), check.pingSettings(), kept), job, clock, defaultLimit);
+    }
+
+    /** Returns the stored groups whose own last run has failed, even if another group has since recovered the check. */
+    List<GroupingKey> findFailingGroups() {
+        if (isFailureFree) {
+            return List.of();
+        }
+        if (check.groups().size() == 1) {
+            return check.hasGroupWith(GroupRuns.Presence.STORED)
+                            && ActiveFailures.findLastFailure(this).isPresent()
+                    ? List.of(check.latestGroup().key())
+                    : List.of();
+        }
+        Map<GroupingKey, List<GroupRuns>> byKey = check.groups().stream()
+                .filter(runs -> runs.presence() == GroupRuns.Presence.STORED
+                        || runs.presence() == GroupRuns.Presence.NEVER_STORED)
+                .collect(Collectors.groupingBy(GroupRuns::key));
+        return byKey.values().stream()
+                .filter(groups ->
+                        !groups.stream().allMatch(runs -> runs.groupPolicy().isFailureFree()))
+                .map(groups -> job.toCheck(new CheckKey(groups.get(0).key()), groups))
+                .filter(single -> single.hasGroupWith(GroupRuns.Presence.STORED)
+                        && ActiveFailures.findLastFailure(new CheckRuns(single, job, clock, defaultLimit))
+                                .isPresent())
+                .map(single -> single.key().labels())
+                .toList();
     }
 
     long lastRunNanos() {

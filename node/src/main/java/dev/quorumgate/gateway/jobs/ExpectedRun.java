@@ -1,13 +1,14 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.gateway.schedule.CronSchedule;
 import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.gateway.schedule.IntervalSchedule;
 import dev.quorumgate.gateway.schedule.Schedule;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -32,7 +33,7 @@ record ExpectedRun(
         Supplier<Optional<Schedule>> schedule,
         DueTime due,
         long sinceSeconds) {
-    static List<ExpectedRun> findAll(List<CheckRuns> checks, JobSnapshot job, Instant now) {
+    static List<ExpectedRun> findAll(List<CheckRuns> checks, JobSnapshot job, EvaluationClock clock) {
         List<ExpectedRun> expectedRuns = new ArrayList<>();
         List<CheckRuns> unscheduled = new ArrayList<>();
         for (CheckRuns check : checks) {
@@ -49,7 +50,7 @@ record ExpectedRun(
             }
         }
         if (!unscheduled.isEmpty()) {
-            expectedRuns.addAll(fromLearnedInterval(unscheduled, job, expectedRuns.isEmpty(), now));
+            expectedRuns.addAll(fromLearnedInterval(unscheduled, job, expectedRuns.isEmpty(), clock));
         }
         return expectedRuns;
     }
@@ -95,15 +96,15 @@ record ExpectedRun(
      * history, so one check can become overdue while the others keep running.
      */
     private static List<ExpectedRun> fromLearnedInterval(
-            List<CheckRuns> checks, JobSnapshot job, boolean isWholeJob, Instant now) {
+            List<CheckRuns> checks, JobSnapshot job, boolean isWholeJob, EvaluationClock clock) {
         List<ExpectedRun> expectedRuns = new ArrayList<>();
         List<CheckRuns> jobWideChecks = new ArrayList<>();
         boolean isJobActive = job.learnedDueTime()
-                .filter(due -> !isWholeJob || !due.isOverdue(now))
+                .filter(due -> !isWholeJob || !clock.isOverdue(due))
                 .isPresent();
         for (CheckRuns check : checks) {
             Optional<ExpectedRun> missed =
-                    isJobActive && job.checks().size() > 1 ? findMissedInActiveJob(check, job, now) : Optional.empty();
+                    isJobActive && job.hasSeveralChecks() ? findMissedInActiveJob(check, job, clock) : Optional.empty();
             missed.ifPresentOrElse(expectedRuns::add, () -> jobWideChecks.add(check));
         }
         if (isWholeJob && !jobWideChecks.isEmpty()) {
@@ -123,14 +124,9 @@ record ExpectedRun(
      * Returns the run that a check has missed while the rest of its job keeps running. The check is not overdue until
      * its longest past gap between runs has elapsed.
      */
-    private static Optional<ExpectedRun> findMissedInActiveJob(CheckRuns check, JobSnapshot job, Instant now) {
-        OptionalLong notBefore = check.deadlineAfterLongestGap();
-        if (notBefore.isEmpty()
-                || notBefore.getAsLong() > now.getEpochSecond()
-                || check.hasRunOnce()
-                || (!check.check().hasGroupWith(GroupRuns.Presence.STORED)
-                        && toSeconds(check.lastRunNanos() + JobReader.EXPIRED_RETENTION_NANOS)
-                                < now.getEpochSecond())) {
+    private static Optional<ExpectedRun> findMissedInActiveJob(
+            CheckRuns check, JobSnapshot job, EvaluationClock clock) {
+        if (!hasExceededLongestGap(check) || check.hasRunOnce()) {
             return Optional.empty();
         }
         Duration longestGap = Duration.ofSeconds(check.longestGapSeconds());
@@ -141,8 +137,18 @@ record ExpectedRun(
                         jobSchedule.interval().multipliedBy(4).compareTo(longestGap) < 0
                                 ? new IntervalSchedule(longestGap)
                                 : jobSchedule,
-                        notBefore.getAsLong()))
-                .filter(expected -> expected.due.isOverdue(now));
+                        check.deadlineAfterLongestGap().orElseThrow()))
+                .filter(expected -> clock.isOverdue(expected.due));
+    }
+
+    /** Returns whether a check has been silent for longer than ever, and has not expired long ago. */
+    static boolean hasExceededLongestGap(CheckRuns check) {
+        OptionalLong deadline = check.deadlineAfterLongestGap();
+        return deadline.isPresent()
+                && check.clock().hasReached(deadline.getAsLong())
+                && (check.check().hasGroupWith(GroupRuns.Presence.STORED)
+                        || !check.clock()
+                                .hasReached(toSeconds(check.lastRunNanos() + JobReader.EXPIRED_RETENTION_NANOS) + 1));
     }
 
     private static ExpectedRun forSingleCheck(CheckRuns check, Schedule schedule, long notBefore) {

@@ -1,6 +1,8 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
+import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.runs.PingGauges;
@@ -84,11 +86,6 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
                 && group.pushSequence() > group.createdSequence()
                 && group.runs().pings().openStarts().isEmpty();
         return isUnknown ? Math.min(first, 1) : first;
-    }
-
-    /** Returns false if the group has certainly run at most once, given the minimum time between two runs. */
-    static boolean mayHaveMultipleRuns(Group group, long runWindowNanos) {
-        return group.lastRunNanos() - firstRunNanos(group) >= runWindowNanos;
     }
 
     GroupingKey key() {
@@ -177,7 +174,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
      * Returns the results of the group's finished runs. An OTLP process whose counters are still too low has no result
      * until it stops exporting.
      */
-    List<RunResult> collectResults(long nowNanos) {
+    List<RunResult> collectResults(EvaluationClock clock) {
         List<RunResult> results = new ArrayList<>();
         if (presence == Presence.AWAITED) {
             return results;
@@ -191,7 +188,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
                     RunResult.Source.PING, run, run.timeNanos() == lastFailureNanos ? pings().output() : "", true));
         }
         for (Run run : group.runs().processes().runs()) {
-            if (!ProcessHistory.isResultPending(run, nowNanos)) {
+            if (run.kind() != Run.Kind.EXPORTED_TOO_LITTLE || clock.isAfter(ProcessHistory.inactiveAtNanos(run) - 1)) {
                 results.add(createResult(
                         RunResult.Source.PROCESS,
                         run,

@@ -3,8 +3,6 @@ package dev.quorumgate.gateway.jobs;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.state.view.StateView;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,9 +38,9 @@ public final class GroupingHints {
     }
 
     /** Returns a warning for each job with an alert that {@code run_labels} may clear, up to a limit. */
-    public static List<String> findWarnings(StateView view, Instant now) {
+    public static List<String> findWarnings(JobEvaluator evaluator) {
         SortedMap<String, List<String>> labelsByJob = new TreeMap<>();
-        for (JobAlert alert : JobProblems.of(view, now).alerts()) {
+        for (JobAlert alert : JobProblems.of(evaluator).alerts()) {
             if (!alert.changingLabels().isEmpty() && !alert.isFromLearnedInterval()) {
                 labelsByJob.putIfAbsent(alert.job(), alert.changingLabels());
             }

@@ -18,6 +18,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -42,6 +43,7 @@ public record JobAlert(
     static final int ALERTS_PER_JOB_MAX = 100;
 
     private static final String OVERDUE = "overdue";
+    private static final String FLAKY = "flaky";
     private static final int REASON_LENGTH_MAX = 300;
 
     /**
@@ -68,6 +70,11 @@ public record JobAlert(
         return rank >= ALERTS_PER_JOB_MAX;
     }
 
+    /** Returns the alert as of a time. Flapping has no start, and only gets one here, so that its alert can be cached. */
+    JobAlert at(Instant now) {
+        return cause.equals(FLAKY) ? new JobAlert(id, labels, cause, reason, now, changingLabels, rank) : this;
+    }
+
     static List<JobAlert> of(JobEvaluation evaluation) {
         List<Problem> problems = new ArrayList<>();
         for (CheckRuns check : evaluation.checks()) {
@@ -85,8 +92,8 @@ public record JobAlert(
                             () -> evaluation.changingLabels().findFor(check))));
             evaluation
                     .detectFlapping(check)
-                    .ifPresent(flaky -> problems.add(new Problem(
-                            key, check, key.labels(), "flaky", flaky.reason(), evaluation.now(), List::of)));
+                    .ifPresent(flaky -> problems.add(
+                            new Problem(key, check, key.labels(), FLAKY, flaky.reason(), Instant.EPOCH, List::of)));
         }
         groupMissedRuns(evaluation).forEach(missed -> problems.add(toProblem(missed, evaluation)));
         // Sorting by key keeps the same alerts firing while a large fleet fails repeatedly. Learned-interval alerts
@@ -102,25 +109,31 @@ public record JobAlert(
         return List.copyOf(alerts.values());
     }
 
-    /**
-     * Returns the missed runs of each alert. Checks that ran only once share an alert, because each may be an old run
-     * with its own ID. They do not if the alert would then miss its team.
-     */
+    /** Returns the missed runs of each alert. */
     private static Collection<List<ExpectedRun>> groupMissedRuns(JobEvaluation evaluation) {
-        Map<Object, List<ExpectedRun>> byAlert = new LinkedHashMap<>();
+        Map<List<?>, List<ExpectedRun>> byAlert = new LinkedHashMap<>();
         for (ExpectedRun missed : evaluation.missedRuns()) {
-            CheckRuns check = missed.latestCheck();
-            GroupingKey key = check.check().latestGroup().key();
-            Object alert = missed.isPerCheck() && check.hasRunOnce()
-                    ? List.of(
-                            key.labels().stream()
-                                    .filter(label -> label.name().equals(AlertLabels.TEAM))
-                                    .toList(),
-                            evaluation.snapshot().rules().findSetting(key, Rule::labels, SelectorMatcher.DIRECT))
-                    : check;
-            byAlert.computeIfAbsent(alert, any -> new ArrayList<>()).add(missed);
+            byAlert.computeIfAbsent(
+                            findSharedAlert(missed).orElse(List.of(missed.latestCheck())), any -> new ArrayList<>())
+                    .add(missed);
         }
         return byAlert.values();
+    }
+
+    /**
+     * Identifies the alert that a missed run shares with others. Checks that ran only once share an alert, because each
+     * may be an old run with its own ID. They do not if the alert would then miss its team.
+     */
+    static Optional<List<?>> findSharedAlert(ExpectedRun missed) {
+        CheckRuns check = missed.latestCheck();
+        GroupingKey key = check.check().latestGroup().key();
+        return missed.isPerCheck() && check.hasRunOnce()
+                ? Optional.of(List.of(
+                        key.labels().stream()
+                                .filter(label -> label.name().equals(AlertLabels.TEAM))
+                                .findAny(),
+                        check.job().rules().findSetting(key, Rule::labels, SelectorMatcher.DIRECT)))
+                : Optional.empty();
     }
 
     /** Returns the problem of missed runs, which has only the common labels of their checks. */

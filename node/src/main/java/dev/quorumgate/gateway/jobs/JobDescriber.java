@@ -4,6 +4,8 @@ import dev.quorumgate.common.tree.TopK;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
+import dev.quorumgate.gateway.jobs.policy.CheckKey;
+import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Warning;
 import java.time.Instant;
@@ -59,10 +61,11 @@ record JobDescriber(
         return new Job(
                 snapshot.name(),
                 state,
-                snapshot.counts().storedGroups(),
+                snapshot.storedGroups(),
                 (int) checks.stream()
-                        .filter(check -> evaluation.failureOf(check).isPresent())
-                        .count(),
+                                .filter(check -> evaluation.failureOf(check).isPresent())
+                                .count()
+                        + snapshot.omitted().failing(),
                 evaluation.lastRunNanos(canSeeAllGroups),
                 worstCheck.flatMap(check -> findJobLastSuccess(check, runs)),
                 next,
@@ -84,7 +87,7 @@ record JobDescriber(
                         .max(Comparator.comparingLong(Job.DeclaredSettings::sinceNanos)),
                 worstCheck.map(new StateExplanations(evaluation)::explainState).orElse(""),
                 described.isEmpty() ? List.of() : GroupingHints.of(evaluation),
-                checks.size() + snapshot.counts().omittedChecks(),
+                checks.size() + snapshot.omitted().listed(),
                 described);
     }
 
@@ -189,7 +192,7 @@ record JobDescriber(
         trashed.forEach(each -> combined.add(new CheckRuns(
                 new Check(new CheckKey(each.key()), each.groupPolicy().jobPolicy(), Optional.empty(), List.of(each)),
                 evaluation.snapshot(),
-                evaluation.now())));
+                evaluation.clock())));
         return combined;
     }
 
@@ -223,7 +226,10 @@ record JobDescriber(
     private List<PastRun> buildJobTimeline(List<CheckRuns> checks, Optional<Job.Expectation> next) {
         boolean hasSeveralExpected = evaluation.expectedRuns().size() > 1;
         List<PastRun> runs = new RunTimeline(
-                        checks, evaluation.snapshot().history().filter(any -> canSeeAllGroups), next, evaluation.now())
+                        checks,
+                        evaluation.snapshot().history().filter(any -> canSeeAllGroups),
+                        next,
+                        evaluation.clock().read())
                 .buildForJob(hasSeveralExpected);
         return hasSeveralExpected ? MissedRuns.markMissed(runs, evaluation) : runs;
     }
@@ -236,7 +242,7 @@ record JobDescriber(
                         List.of(check),
                         RunTimeline.pushHistoryOf(check),
                         expected.flatMap(this::toExpectation),
-                        evaluation.now())
+                        evaluation.clock().read())
                 .buildForCheck();
     }
 
@@ -251,22 +257,19 @@ record JobDescriber(
                         each.latestCheck().lastRunNanos()))
                 .sorted(Comparator.comparingLong(Job.OverdueCheck::lastRunNanos).thenComparing(Job.OverdueCheck::key))
                 .toList();
-        RelevantGroupSelector.Counts counts = evaluation.snapshot().counts();
         int evaluatedCount =
                 evaluation.expectedRuns().stream().noneMatch(isOneOfSeveral) ? 0 : evaluation.expectedCheckCount();
         return new Job.OverdueChecks(
-                overdue.isEmpty() ? 0 : overdue.size() + counts.omittedOverdue(),
+                overdue.isEmpty()
+                        ? 0
+                        : overdue.size() + evaluation.snapshot().omitted().missed(),
                 evaluatedCount,
                 overdue.stream().limit(LISTED_MAX).toList());
     }
 
     private Optional<FailureCause> findLastFailureOutput() {
         return evaluation.checks().stream()
-                .filter(check -> !check.isFailureFree())
-                .flatMap(check -> check.withoutOldSuccesses().results().stream())
-                .filter(RunResult::affectsState)
-                .flatMap(report -> Stream.ofNullable(report.failure()))
-                .filter(cause -> !cause.output().isEmpty() && cause.cause() == FailureCause.Cause.EXIT_CODE)
+                .flatMap(check -> ActiveFailures.findLastOutput(check).stream())
                 .reduce(FailureCause::mostRecent);
     }
 

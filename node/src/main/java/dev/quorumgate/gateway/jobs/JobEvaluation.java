@@ -1,8 +1,8 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** The states (failing, overdue, new or ok) of a job and its checks at a given instant. */
 final class JobEvaluation {
     private final JobSnapshot snapshot;
-    private final Instant now;
+    private final EvaluationClock clock;
     private final List<CheckRuns> checks = new ArrayList<>();
     private final Map<CheckRuns, ActiveFailures.Failure> failures = new LinkedHashMap<>();
     private final List<ExpectedRun> expectedRuns;
@@ -23,12 +23,12 @@ final class JobEvaluation {
 
     private @Nullable ChangingLabels changingLabels;
 
-    JobEvaluation(JobSnapshot snapshot, Instant now) {
+    JobEvaluation(JobSnapshot snapshot, EvaluationClock clock) {
         this.snapshot = snapshot;
-        this.now = now;
-        snapshot.checks().forEach(check -> checks.add(new CheckRuns(check, snapshot, now)));
+        this.clock = clock;
+        snapshot.checks().forEach(check -> checks.add(new CheckRuns(check, snapshot, clock)));
         checks.forEach(check -> ActiveFailures.findFailure(check).ifPresent(failure -> failures.put(check, failure)));
-        this.expectedRuns = ExpectedRun.findAll(checks, snapshot, now);
+        this.expectedRuns = ExpectedRun.findAll(checks, snapshot, clock);
         expectedRuns.forEach(expectedRun ->
                 expectedRun.checks().forEach(check -> expectedRunByCheck.putIfAbsent(check, expectedRun)));
     }
@@ -45,7 +45,7 @@ final class JobEvaluation {
         if (failures.containsKey(check)) {
             return Job.State.FAILING;
         }
-        if (expectedRun.filter(run -> run.due().isOverdue(now)).isPresent()) {
+        if (expectedRun.filter(run -> clock.isOverdue(run.due())).isPresent()) {
             return Job.State.OVERDUE;
         }
         boolean canBeEvaluated = check.policy().usesLearnedInterval()
@@ -68,7 +68,7 @@ final class JobEvaluation {
      * Returns whether the job has anything to show: a stored group, a failure, an expected run or a run in progress.
      */
     boolean jobExists() {
-        return snapshot.counts().storedGroups() > 0
+        return snapshot.storedGroups() > 0
                 || !failures.isEmpty()
                 || !expectedRuns.isEmpty()
                 || checks.stream()
@@ -85,8 +85,7 @@ final class JobEvaluation {
                 && expectedRun.checks().stream()
                         .flatMap(check -> failureOf(check).stream())
                         .map(ActiveFailures.Failure::cause)
-                        .anyMatch(failure -> (failure.cause() == FailureCause.Cause.UNFINISHED
-                                        || failure.cause() == FailureCause.Cause.REFUSED)
+                        .anyMatch(failure -> failure.explainsMissingRun()
                                 && failure.timeNanos()
                                         >= expectedRun.latestCheck().lastRunNanos());
     }
@@ -94,7 +93,7 @@ final class JobEvaluation {
     /** Returns the overdue runs that no failure explains. */
     List<ExpectedRun> missedRuns() {
         return expectedRuns.stream()
-                .filter(each -> each.due().isOverdue(now) && !isExplainedByFailure(each))
+                .filter(each -> clock.isOverdue(each.due()) && !isExplainedByFailure(each))
                 .toList();
     }
 
@@ -104,9 +103,8 @@ final class JobEvaluation {
      */
     Optional<ExpectedRun> nextExpectedRun() {
         return expectedRuns.stream()
-                .min(Comparator.<ExpectedRun, Boolean>comparing(
-                                each -> each.latestCheck().policy().usesLearnedInterval()
-                                        || !each.due().isOverdue(now))
+                .min(Comparator.<ExpectedRun, Boolean>comparing(each ->
+                                each.latestCheck().policy().usesLearnedInterval() || !clock.isOverdue(each.due()))
                         .thenComparingLong(each -> each.due().overdue()));
     }
 
@@ -144,7 +142,11 @@ final class JobEvaluation {
 
     /** Returns the number of checks that are expected to run. */
     int expectedCheckCount() {
-        return expectedRunByCheck.size() + snapshot.counts().omittedChecks();
+        boolean hasJobWideRun = expectedRuns.stream()
+                .anyMatch(run -> !run.isPerCheck() && run.latestCheck().policy().usesLearnedInterval());
+        return expectedRunByCheck.size()
+                + snapshot.omitted().scheduled()
+                + (hasJobWideRun ? snapshot.omitted().unscheduled() : 0);
     }
 
     List<ExpectedRun> expectedRuns() {
@@ -167,7 +169,7 @@ final class JobEvaluation {
         return snapshot;
     }
 
-    Instant now() {
-        return now;
+    EvaluationClock clock() {
+        return clock;
     }
 }

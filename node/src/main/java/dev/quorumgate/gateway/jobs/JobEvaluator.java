@@ -1,11 +1,13 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
+import dev.quorumgate.gateway.jobs.cache.JobCache;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
@@ -16,33 +18,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Evaluates the states of jobs and groups from a state view and an instant. The result depends on nothing else, so all
  * nodes agree. Not thread-safe.
  */
 public final class JobEvaluator {
-    /** The number of checks per job that {@link #findJobWithChecks} is guaranteed to be able to list. */
+    /** The maximum number of checks per job that {@link #findJobWithChecks} can list. */
     public static final int PAGED_CHECKS_MAX = 5000;
 
+    /** The number of groups up to which a job needs so little memory that requests evaluate it concurrently. */
+    private static final int SMALL_JOB_GROUPS = 50;
+
     /**
-     * Serializes job descriptions. Describing thousands of checks takes megabytes, which a nearly full heap can spare
-     * for only one request.
+     * Larger jobs take megabytes, which a nearly full heap cannot spare for every request. Scrapes have their own lock,
+     * so that they never wait for a page.
      */
-    private static final Object DESCRIBE_LOCK = new Object();
+    private static final Object SCRAPE_LOCK = new Object();
+
+    private static final Object QUERY_LOCK = new Object();
 
     private final StateView view;
     private final JobReader reader;
     private final Instant now;
-    private final Map<GroupingKey, Duration> defaultLimits = new HashMap<>();
+    private final JobCache cache;
+    private final Object lock;
 
-    /**
-     * The cached evaluation of the job with the most groups. A list evaluates a job once to sort it and again to show
-     * it, so caching halves the cost of a huge job.
-     */
-    private @Nullable JobEvaluation largestEvaluation;
+    /** The time limits by check key hash, because a page may list many groups of one large check. */
+    private final Map<Long, Duration> defaultLimits = new HashMap<>();
 
     /**
      * Creates an evaluator for a client.
@@ -50,79 +57,160 @@ public final class JobEvaluator {
      * @param view the state view, filtered to the groups that the client may scrape
      */
     public JobEvaluator(StateView view, Permissions permissions, Instant now) {
+        this(view, permissions, now, JobCache.SHARED, QUERY_LOCK);
+    }
+
+    JobEvaluator(StateView view, Permissions permissions, Instant now, JobCache cache, Object lock) {
         this.view = view;
-        this.reader = new JobReader(view, permissions, now);
+        this.reader = new JobReader(view, permissions, now, cache);
         this.now = now;
+        this.cache = cache;
+        this.lock = lock;
+    }
+
+    static JobEvaluator forScrape(StateView view, Permissions permissions, Instant now) {
+        return new JobEvaluator(view, permissions, now, JobCache.SHARED, SCRAPE_LOCK);
+    }
+
+    /** Creates an evaluator for rules that are not in effect. */
+    public static JobEvaluator forPreview(StateView view, Rules rules, Instant now) {
+        return new JobEvaluator(view.previewRules(rules), Permissions.ALL, now, JobCache.NONE, QUERY_LOCK);
     }
 
     /** Returns the named job with its checks, or empty if the job does not exist. */
     public Optional<Job> findJob(String name) {
-        return findJob(
-                name, RelevantGroupSelector.LATEST_MAX, (position, checkKey) -> position < JobDescriber.CHECKS_MAX);
+        return findJob(name, JobDescriber.CHECKS_MAX, (position, checkKey) -> position < JobDescriber.CHECKS_MAX);
     }
 
     /**
      * Returns the named job with the checks that the filter selects by list position and check key, or empty if the job
-     * does not exist.
+     * does not exist. The filter is offered at least the first {@code listedMax} checks, and beyond them only some.
      */
-    public Optional<Job> findJobWithChecks(String name, BiPredicate<Integer, GroupingKey> checkFilter) {
-        return findJob(name, PAGED_CHECKS_MAX, checkFilter);
+    public Optional<Job> findJobWithChecks(String name, long listedMax, BiPredicate<Integer, GroupingKey> checkFilter) {
+        return findJob(
+                name, (int) Math.max(JobDescriber.CHECKS_MAX, Math.min(listedMax, PAGED_CHECKS_MAX)), checkFilter);
     }
 
-    private Optional<Job> findJob(String name, int checksMax, BiPredicate<Integer, GroupingKey> checkFilter) {
-        synchronized (DESCRIBE_LOCK) {
-            return name.isEmpty()
-                    ? Optional.empty()
-                    : Optional.of(new JobEvaluation(reader.read(name, checksMax, Set.of()), now))
-                            .filter(JobEvaluation::jobExists)
-                            .map(evaluation -> newDescriber(evaluation).describeJob(checkFilter));
-        }
+    private Optional<Job> findJob(String name, int listedMax, BiPredicate<Integer, GroupingKey> checkFilter) {
+        return name.isEmpty()
+                ? Optional.empty()
+                : withinMemoryLimit(
+                        name,
+                        () -> Optional.of(evaluate(name, listedMax, Set.of()))
+                                .filter(JobEvaluation::jobExists)
+                                .map(evaluation -> newDescriber(evaluation).describeJob(checkFilter)));
     }
 
     /** Returns the grouping keys to delete in order to retire a job, or only the check with the given key. */
     public List<GroupingKey> findKeysToRetire(String job, Optional<GroupingKey> checkKey) {
-        return reader.findGroupingKeys(job, checkKey);
+        return withinMemoryLimit(job, () -> reader.findGroupingKeys(job, checkKey));
     }
 
-    /** Returns why a group's last run failed, or empty if it did not fail. */
+    /** Returns why a stored group's last run failed, or empty if it did not fail. */
     public Optional<FailureCause> findFailure(Group group) {
         JobSnapshot snapshot = reader.readSingleGroup(group);
+        long checkKeyHash = snapshot.checks().get(0).latestGroup().groupPolicy().checkKeyHashOf(group.key());
+        Supplier<Duration> defaultLimit = () -> defaultLimits.computeIfAbsent(checkKeyHash, any -> {
+            JobSnapshot job = readCheckOf(group);
+            return StartedRuns.learnLimit(job.checks().get(0), job);
+        });
         return ActiveFailures.findLastFailure(
-                new CheckRuns(snapshot.checks().get(0), snapshot, now, () -> defaultLimitOf(group.key())));
+                new CheckRuns(snapshot.checks().get(0), snapshot, new EvaluationClock(now), defaultLimit));
     }
 
-    private Duration defaultLimitOf(GroupingKey key) {
-        if (!defaultLimits.containsKey(key)) {
-            JobSnapshot job = reader.read(key.job(), RelevantGroupSelector.LATEST_MAX, Set.of());
-            for (Check check : job.checks()) {
-                Duration limit = StartedRuns.learnLimit(check, job);
-                check.groups().forEach(group -> defaultLimits.put(group.key(), limit));
-            }
-        }
-        return defaultLimits.getOrDefault(key, JobRunCounters.FIRST_RUN_LIMIT);
-    }
-
-    /** Returns when a group should have run, if its check is evaluated separately and is overdue. */
+    /** Returns when a stored group should have run, if its check is evaluated separately and is overdue. */
     public Optional<Instant> findMissedRunTime(Group group) {
-        return evaluate(group.key().job()).missedRuns().stream()
+        String job = group.key().job();
+        JobEvaluation alone = new JobEvaluation(readCheckOf(group), new EvaluationClock(now));
+        CheckRuns check = alone.checks().get(0);
+        // Whether a learned interval applies also depends on the job's other checks.
+        return check.policy().usesLearnedInterval() && ExpectedRun.hasExceededLongestGap(check)
+                ? withinMemoryLimit(job, () -> findMissedRunTime(group, evaluate(job, 0, Set.of())))
+                : findMissedRunTime(group, alone);
+    }
+
+    private static Optional<Instant> findMissedRunTime(Group group, JobEvaluation evaluation) {
+        return evaluation.missedRuns().stream()
                 .filter(each -> each.isPerCheck()
                         && each.latestCheck().check().latestGroup().key().equals(group.key()))
                 .map(each -> each.due().expectedAt())
                 .findAny();
     }
 
-    /**
-     * Returns the keys of all stored groups that are failing. Faster than calling {@link #findFailure} for every group.
-     */
+    private JobSnapshot readCheckOf(Group group) {
+        return reader.tryReadCheckOf(group)
+                .orElseGet(() -> withinMemoryLimit(group.key().job(), () -> reader.readCheckOf(group)));
+    }
+
+    /** Returns the given stored groups for which {@link #findFailure} finds a failure. */
+    public List<Group> selectFailing(List<Group> groups) {
+        if (groups.size() <= SMALL_JOB_GROUPS) {
+            return groups.stream()
+                    .filter(group -> findFailure(group).isPresent())
+                    .toList();
+        }
+        Set<GroupingKey> keys = findFailingGroupKeys();
+        return groups.stream()
+                .filter(group -> !keys.isEmpty() && keys.contains(group.key()))
+                .toList();
+    }
+
+    /** Returns the keys of all stored groups for which {@link #findFailure} finds a failure. */
     public Set<GroupingKey> findFailingGroupKeys() {
         Set<GroupingKey> keys = new HashSet<>();
-        reader.forEachPossiblyFailing(group -> findFailure(group).ifPresent(any -> keys.add(group.key())));
+        forEachPossibleProblem((job, status) -> keys.addAll(status.failingGroups()));
         return keys;
+    }
+
+    /** Visits at least all jobs that have a failure or are overdue. */
+    void forEachPossibleProblem(BiConsumer<String, JobStatus> action) {
+        scanJobs(
+                /* onlyProblems= */ true, (job, fastPathState, lastRunNanos) -> {
+                    if (fastPathState == null) {
+                        action.accept(job, statusOf(job));
+                    }
+                });
+    }
+
+    void scanJobs(boolean onlyProblems, JobScanner.Visitor visitor) {
+        new JobScanner(view, reader, now).scanJobs(onlyProblems, visitor);
+    }
+
+    /** Returns a job's status, and evaluates the job only if it has changed or one of its deadlines has passed. */
+    JobStatus statusOf(String job) {
+        long fingerprint = reader.fingerprintOf(job);
+        JobCache.Key<JobStatus> key = reader.cacheKeyOf(JobStatus.class, job);
+        Supplier<Optional<JobStatus>> cached = () -> cache.find(key)
+                .filter(status -> status.fingerprint() == fingerprint
+                        && new EvaluationClock(now).tryReuse(status.validFromNanos(), status.validUntilNanos()));
+        // Another request may evaluate the job while this one waits.
+        return cached.get()
+                .orElseGet(() ->
+                        withinMemoryLimit(job, () -> cached.get().orElseGet(() -> updateStatus(key, fingerprint))));
+    }
+
+    private JobStatus updateStatus(JobCache.Key<JobStatus> key, long fingerprint) {
+        JobEvaluation evaluation = evaluate(key.job(), 0, Set.of());
+        JobStatus status = JobStatus.of(evaluation, fingerprint, reader.canSeeAllGroupsOf(key.job()));
+        // A client can ask for any name.
+        if (!evaluation.checks().isEmpty()) {
+            cache.put(key, status);
+        }
+        return status;
     }
 
     /** Returns a job without its checks, as shown in the job list. */
     Job summarize(String job) {
-        return newDescriber(evaluate(job)).describeJob((position, checkKey) -> false);
+        return withinMemoryLimit(
+                job, () -> newDescriber(evaluate(job, 1, Set.of())).describeJob((position, checkKey) -> false));
+    }
+
+    /** Evaluates a job with all its expired and deleted groups. */
+    void evaluateWithTombstones(String job, Consumer<JobEvaluation> action) {
+        withinMemoryLimit(job, () -> {
+            action.accept(evaluate(job, 0, Set.of(GroupRuns.Presence.EXPIRED, GroupRuns.Presence.DELETED)));
+            return job;
+        });
     }
 
     private JobDescriber newDescriber(JobEvaluation evaluation) {
@@ -131,17 +219,19 @@ public final class JobEvaluator {
                 evaluation, reader.findTrashedGroups(job), reader.canSeeAllGroupsOf(job), reader::isVisible);
     }
 
-    JobEvaluation evaluate(String job) {
-        if (largestEvaluation != null && largestEvaluation.snapshot().name().equals(job)) {
-            return largestEvaluation;
+    /** See {@link JobReader#read}. */
+    JobEvaluation evaluate(String job, int listedMax, Set<GroupRuns.Presence> unsampled) {
+        EvaluationClock clock = new EvaluationClock(now);
+        return new JobEvaluation(reader.read(job, listedMax, unsampled, clock), clock);
+    }
+
+    private <T> T withinMemoryLimit(String job, Supplier<T> work) {
+        if (reader.hasAtMost(job, SMALL_JOB_GROUPS)) {
+            return work.get();
         }
-        JobEvaluation evaluation = new JobEvaluation(reader.read(job, RelevantGroupSelector.LATEST_MAX, Set.of()), now);
-        if (largestEvaluation == null
-                || evaluation.snapshot().counts().storedGroups()
-                        > largestEvaluation.snapshot().counts().storedGroups()) {
-            largestEvaluation = evaluation;
+        synchronized (lock) {
+            return work.get();
         }
-        return evaluation;
     }
 
     public StateView view() {

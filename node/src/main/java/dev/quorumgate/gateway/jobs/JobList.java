@@ -5,6 +5,7 @@ import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.gateway.jobs.model.JobOrder.SortKey;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
@@ -24,8 +25,18 @@ public final class JobList {
 
     private static final int HEAD_LENGTH = 100;
 
+    /** The number of named jobs up to which reading each is cheaper than scanning all groups. */
+    private static final int READ_BY_NAME_MAX = 100;
+
+    /**
+     * Selects jobs by name.
+     *
+     * @param candidates the only jobs that need to be read, or empty to scan all
+     */
+    private record Filter(Optional<List<String>> candidates, Predicate<String> names) {}
+
     private final JobEvaluator evaluator;
-    private final Predicate<String> nameFilter;
+    private final Filter filter;
     private final Comparator<SortKey> order;
     private final Map<Job.State, Integer> counts;
 
@@ -34,12 +45,12 @@ public final class JobList {
 
     private JobList(
             JobEvaluator evaluator,
-            Predicate<String> nameFilter,
+            Filter filter,
             Comparator<SortKey> order,
             Map<Job.State, Integer> counts,
             Map<Job.State, TopK<SortKey>> heads) {
         this.evaluator = evaluator;
-        this.nameFilter = nameFilter;
+        this.filter = filter;
         this.order = order;
         this.counts = counts;
         this.heads = heads;
@@ -55,21 +66,37 @@ public final class JobList {
     }
 
     public static JobList of(JobEvaluator evaluator, Predicate<String> nameFilter, JobOrder jobOrder) {
+        return of(evaluator, new Filter(Optional.empty(), nameFilter), jobOrder);
+    }
+
+    /**
+     * Creates a list of the named jobs that exist.
+     *
+     * @param names distinct job names, in natural order
+     */
+    public static JobList ofNames(JobEvaluator evaluator, List<String> names, JobOrder jobOrder) {
+        Filter filter = new Filter(
+                Optional.of(names).filter(any -> names.size() <= READ_BY_NAME_MAX),
+                name -> Collections.binarySearch(names, name) >= 0);
+        return of(evaluator, filter, jobOrder);
+    }
+
+    private static JobList of(JobEvaluator evaluator, Filter filter, JobOrder jobOrder) {
         Comparator<SortKey> order = jobOrder.comparator();
         Map<Job.State, Integer> counts = new EnumMap<>(Job.State.class);
         Map<Job.State, TopK<SortKey>> heads = new EnumMap<>(Job.State.class);
-        forEachJob(evaluator, nameFilter, (state, sortKey) -> {
+        forEachJob(evaluator, filter, (state, sortKey) -> {
             counts.merge(state, 1, Integer::sum);
             heads.computeIfAbsent(state, any -> new TopK<>(order, HEAD_LENGTH)).offer(sortKey);
         });
-        return new JobList(evaluator, nameFilter, order, counts, heads);
+        return new JobList(evaluator, filter, order, counts, heads);
     }
 
     /** Returns the jobs in the given state, or all jobs if {@code state} is empty. */
     public JobList filterByState(Optional<Job.State> state) {
         return state.isEmpty()
                 ? this
-                : new JobList(evaluator, nameFilter, order, Map.of(state.get(), count(state.get())), heads);
+                : new JobList(evaluator, filter, order, Map.of(state.get(), count(state.get())), heads);
     }
 
     public int size() {
@@ -106,7 +133,7 @@ public final class JobList {
                     .toList();
         }
         TopK<SortKey> first = new TopK<>(order, limit);
-        forEachJob(evaluator, nameFilter, (state, sortKey) -> {
+        forEachJob(evaluator, filter, (state, sortKey) -> {
             if (counts.containsKey(state) && (last.isEmpty() || order.compare(sortKey, last.get()) > 0)) {
                 first.offer(sortKey);
             }
@@ -114,25 +141,23 @@ public final class JobList {
         return first.toSortedList();
     }
 
-    private static void forEachJob(
-            JobEvaluator evaluator, Predicate<String> nameFilter, BiConsumer<Job.State, SortKey> action) {
-        JobReader.Visitor visitor = (job, fastPathState, lastRunNanos) -> {
-            if (!nameFilter.test(job)) {
+    private static void forEachJob(JobEvaluator evaluator, Filter filter, BiConsumer<Job.State, SortKey> action) {
+        JobScanner.Visitor visitor = (job, fastPathState, lastRunNanos) -> {
+            if (!filter.names.test(job)) {
                 return;
             }
             if (fastPathState != null) {
                 action.accept(fastPathState, new SortKey(job, fastPathState.rank(), lastRunNanos, lastRunNanos));
                 return;
             }
-            JobEvaluation evaluation = evaluator.evaluate(job);
-            if (evaluation.jobExists()) {
-                Job.State state = evaluation.state();
-                long lastRun = evaluation.lastRunNanos(evaluator.reader().canSeeAllGroupsOf(job));
-                long since =
-                        evaluation.latestFailure().map(FailureCause::timeNanos).orElse(lastRun);
-                action.accept(state, new SortKey(job, state.rank(), since, lastRun));
-            }
+            JobStatus status = evaluator.statusOf(job);
+            long since = status.failure().map(FailureCause::timeNanos).orElse(status.lastRunNanos());
+            status.state()
+                    .ifPresent(state ->
+                            action.accept(state, new SortKey(job, state.rank(), since, status.lastRunNanos())));
         };
-        evaluator.reader().scanJobs(/* onlyProblems= */ false, visitor);
+        filter.candidates.ifPresentOrElse(
+                jobs -> jobs.forEach(job -> visitor.visit(job, null, 0)),
+                () -> evaluator.scanJobs(/* onlyProblems= */ false, visitor));
     }
 }

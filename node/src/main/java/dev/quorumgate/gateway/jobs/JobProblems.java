@@ -40,7 +40,7 @@ public record JobProblems(
      * query Prometheus or receives its alerts would see them.
      */
     public static JobProblems of(StateView view, Permissions permissions, Instant now) {
-        return of(new JobEvaluator(view, permissions.withoutDetails(), now));
+        return of(JobEvaluator.forScrape(view, permissions, now));
     }
 
     static JobProblems of(JobEvaluator evaluator) {
@@ -55,19 +55,11 @@ public record JobProblems(
         TopK<FailureCause> failing = new TopK<>(
                 Comparator.comparingLong(FailureCause::timeNanos).reversed().thenComparing(FailureCause::key),
                 JOBS_MAX);
-        JobReader.Visitor visitor = (job, fastPathState, lastRunNanos) -> {
-            JobEvaluation evaluation = fastPathState == null ? evaluator.evaluate(job) : null;
-            if (evaluation != null && evaluation.jobExists()) {
-                evaluation.latestFailure().ifPresent(failing::offer);
-                JobAlert.of(evaluation).forEach(alerts::offer);
-                evaluation
-                        .nextExpectedRun()
-                        .map(ExpectedRun::due)
-                        .filter(due -> due.isOverdue(now))
-                        .ifPresent(due -> overdue.offer(Map.entry(job, Duration.between(due.overdueAt(), now))));
-            }
-        };
-        evaluator.reader().scanJobs(/* onlyProblems= */ true, visitor);
+        evaluator.forEachPossibleProblem((job, status) -> {
+            status.failure().ifPresent(failing::offer);
+            status.alerts().forEach(alert -> alerts.offer(alert.at(now)));
+            status.overdueAt().ifPresent(since -> overdue.offer(Map.entry(job, Duration.between(since, now))));
+        });
         return new JobProblems(
                 overdue.toSortedList(),
                 failing.toSortedList(),

@@ -4,7 +4,12 @@ import com.google.common.base.Suppliers;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreeCursor;
+import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
+import dev.quorumgate.gateway.jobs.cache.JobCache;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.policy.CheckKey;
+import dev.quorumgate.gateway.jobs.policy.JobPolicy;
+import dev.quorumgate.gateway.jobs.policy.JobPolicyFactory;
 import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.gateway.schedule.LearnedSchedule;
@@ -16,6 +21,7 @@ import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.RunHistory;
+import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Placeholders;
 import dev.quorumgate.state.view.StateView;
@@ -24,21 +30,16 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads a job's groups, tombstones and run history from a state view. Hides the view's trees and the client's
@@ -60,154 +61,150 @@ final class JobReader {
     private final Instant now;
     private final long nowNanos;
     private final JobPolicyFactory policies;
-    private final OverduePrefilter prefilter;
-    private final Function<String, Optional<DueTime>> learnedDueLookup = this::learnedDueTimeOf;
+    private final List<GroupSelector> visibleGroups;
+    private final JobCache cache;
 
     // Cursors are efficient here, because lists look up jobs in sorted order.
     private final TreeCursor<String, PushHistory> histories;
     private final TreeCursor<String, JobRunCounters> runCounters;
 
     /**
-     * The due time of each job in a tree leaf, according to its learned interval. Cached in the leaf, and recomputed
-     * only after one of the leaf's jobs has pushed.
+     * Creates a reader for a client.
+     *
+     * @param view the state view, filtered to the groups that the client may scrape
      */
-    private record LearnedDueTimes(List<Optional<DueTime>> dueTimes) {
-        static LearnedDueTimes of(Leaf<String, PushHistory> leaf) {
-            return new LearnedDueTimes(IntStream.range(0, leaf.size())
-                    .mapToObj(leaf::value)
-                    .map(history -> LearnedSchedule.of(history)
-                            .map(schedule -> schedule.nextDueTime(history.lastPushSeconds())))
-                    .toList());
-        }
-    }
-
-    /** Receives each scanned job. The state is null if {@link JobStateFastPath} cannot determine it. */
-    interface Visitor {
-        void visit(String job, Job.@Nullable State state, long lastRunNanos);
-    }
-
-    JobReader(StateView view, Permissions permissions, Instant now) {
+    JobReader(StateView view, Permissions permissions, Instant now, JobCache cache) {
         this.view = view;
         this.permissions = permissions;
         this.canSeeAllJobs = permissions.isAllowedForAll(Permission.SCRAPE);
+        this.visibleGroups = canSeeAllJobs ? List.of(GroupSelector.ALL) : permissions.selectors(Permission.SCRAPE);
+        this.cache = cache;
         this.now = now;
         this.nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
         this.policies = new JobPolicyFactory(view.rules());
-        this.prefilter = new OverduePrefilter(now);
         this.histories = new TreeCursor<>(view.history().jobs());
         this.runCounters = new TreeCursor<>(view.history().runCounters().byJob());
     }
 
+    /** Returns the due time of each job in a tree leaf, according to its learned interval. */
+    static List<Optional<DueTime>> learnedDueTimesOf(Leaf<String, PushHistory> leaf) {
+        return leaf.mapValues(
+                DueTime.class,
+                0,
+                history ->
+                        LearnedSchedule.of(history).map(schedule -> schedule.nextDueTime(history.lastPushSeconds())));
+    }
+
     /**
-     * Visits every job that may exist.
+     * Reads a job. Of a large job, reads a {@linkplain CheckSampler sample} of the checks.
      *
-     * @param onlyProblems true if jobs that are neither failing nor overdue may be skipped, as in a scrape
+     * @param listedMax the number of checks to show, or 0 if only the job's status is needed, which has no details
+     * @param unsampled the presences of the groups that must all be included
+     * @param clock records the deadlines at which the sample changes
      */
-    void scanJobs(boolean onlyProblems, Visitor visitor) {
-        Map<String, Boolean> slowPathJobs = findJobsNeedingFullRead();
-        Set<String> unvisited = new HashSet<>(policies.rules().expectedJobs());
-        unvisited.addAll(onlyProblems ? findJobsOverdueByHistory() : List.of());
-        JobStateFastPath fastPath = null;
-        String lastSkippedJob = "";
-        for (Leaf<GroupingKey, Group> leaf : view.byKey()) {
-            GroupPolicy.LeafPolicies leafPolicies = GroupPolicy.of(leaf, policies);
-            // Keys are sorted by job first.
-            String lastJob = leaf.key(leaf.size() - 1).job();
-            if (onlyProblems && leafPolicies.healthyUntilSeconds() > now.getEpochSecond()) {
-                lastSkippedJob = lastJob;
-                if (fastPath != null && fastPath.job().equals(leaf.key(0).job())) {
-                    slowPathJobs.put(fastPath.job(), true);
-                }
-                continue;
-            }
-            boolean isSameJob = fastPath != null && fastPath.job().equals(lastJob);
-            for (int i = 0; i < leaf.size(); i++) {
-                if (fastPath == null
-                        || !(isSameJob || fastPath.job().equals(leaf.key(i).job()))) {
-                    visitScannedJob(fastPath, slowPathJobs, visitor);
-                    fastPath = new JobStateFastPath(
-                            leaf.key(i).job(), leafPolicies.policies().get(i), prefilter);
-                    unvisited.remove(fastPath.job());
-                    if (fastPath.job().equals(lastSkippedJob)) {
-                        slowPathJobs.put(lastSkippedJob, true);
-                    }
-                }
-                fastPath.addGroup(leaf.value(i), leafPolicies.policies().get(i));
-            }
+    JobSnapshot read(String job, int listedMax, Set<GroupRuns.Presence> unsampled, EvaluationClock clock) {
+        JobGroups groups = new JobGroups(visitor -> forEachRelevantGroup(job, visitor));
+        JobSnapshot snapshot = readWithoutChecks(
+                job, groups.storedCount(), listedMax == 0 ? new Redactor(permissions.withoutDetails()) : redactor());
+        if (groups.checkCount() <= CheckSampler.UNSAMPLED_MAX) {
+            List<Check> checks = toChecks(IntStream.range(0, groups.checkCount()), groups, snapshot, unsampled);
+            return snapshot.withAllChecks(checks);
         }
-        visitScannedJob(fastPath, slowPathJobs, visitor);
-        slowPathJobs.entrySet().removeIf(job -> !job.getValue() && !StateView.hasJob(view.byKey(), job.getKey()));
-        unvisited.addAll(slowPathJobs.keySet());
-        unvisited.forEach(job -> visitor.visit(job, null, 0));
+        CheckSampler sampler = new CheckSampler(snapshot, groups, listedMax, clock);
+        JobCache.Key<CheckSummary.Table> key = cacheKeyOf(CheckSummary.Table.class, job);
+        CheckSummary.Table previous = cache.find(key).orElse(CheckSummary.Table.EMPTY);
+        // One job must leave space for the statuses of all jobs.
+        long available = cache.availableBytes(key);
+        long bytesMax = Math.min(available, Math.max(previous.heapBytes(), available / 8 * 7));
+        cache.put(key, previous.update(groups, snapshot, clock, bytesMax, sampler::offer));
+        if (!unsampled.isEmpty()) {
+            groups.findChecks(group -> unsampled.contains(group.presence())).forEach(sampler::include);
+        }
+        policies.findRulesExpecting(job).forEach(rule -> includeMatchOf(rule.selector(), groups, sampler));
+        List<Check> checks = toChecks(sampler.finish(), groups, snapshot, unsampled);
+        return snapshot.withSample(checks, sampler.omitted());
     }
 
-    private void visitScannedJob(
-            @Nullable JobStateFastPath fastPath, Map<String, Boolean> slowPathJobs, Visitor visitor) {
-        if (fastPath != null) {
-            String job = fastPath.job();
-            visitor.visit(
-                    job,
-                    slowPathJobs.remove(job) == null
-                            ? fastPath.tryEvaluate(policies.findRulesExpecting(job), learnedDueLookup, now)
-                            : null,
-                    fastPath.lastRunNanos());
-        }
+    /** Includes a check that spares a rule its placeholder, or else all deleted checks, which give its last run. */
+    private static void includeMatchOf(GroupSelector selector, JobGroups groups, CheckSampler sampler) {
+        Predicate<GroupRuns> isMatch = group -> selector.matches(group.key());
+        groups.findChecks(isMatch.and(group -> !group.isDeleted()))
+                .findFirst()
+                .ifPresentOrElse(
+                        sampler::include, () -> groups.findChecks(isMatch).forEach(sampler::include));
     }
 
-    private List<String> findJobsOverdueByHistory() {
-        List<String> jobs = new ArrayList<>();
-        for (Leaf<String, PushHistory> leaf : view.history().jobs()) {
-            List<Optional<DueTime>> dueTimes =
-                    leaf.computeIfAbsent(LearnedDueTimes.class, LearnedDueTimes::of).dueTimes;
-            for (int i = 0; i < dueTimes.size(); i++) {
-                if (dueTimes.get(i).isPresent() && dueTimes.get(i).get().isOverdue(now)) {
-                    jobs.add(leaf.key(i));
-                }
-            }
-        }
-        return jobs;
-    }
-
-    /**
-     * Returns the jobs that have group tombstones, refused pushes or job-wide settings. A job maps to true if that data
-     * may make it exist even without stored groups.
-     */
-    private Map<String, Boolean> findJobsNeedingFullRead() {
-        Map<String, Boolean> jobs = new HashMap<>();
-        forEachGroup(
-                view.history().tombstones().byKey(),
-                (group, groupPolicy) -> jobs.merge(
-                        group.key().job(),
-                        !groupPolicy.isFailureFree()
-                                || groupPolicy.jobPolicy().schedule().isPresent(),
-                        Boolean::logicalOr));
-        view.history().refusedGroups().byKey().forEachEntry((key, entry) -> jobs.put(key.job(), true));
-        if (view.history().runCounters().settingsBytes() > 0) {
-            view.history()
-                    .runCounters()
-                    .byJob()
-                    .forEachEntry((job, counters) -> counters.jobWideSettings().ifPresent(any -> jobs.put(job, true)));
-        }
-        return jobs;
-    }
-
-    /** Reads a job with a sample of its groups, which includes all groups whose presence is {@code unsampled}. */
-    JobSnapshot read(String job, int checksMax, Set<GroupRuns.Presence> unsampled) {
-        List<GroupRuns> groups = new ArrayList<>();
-        RelevantGroupSelector.Counts counts =
-                selectRelevantGroups(job, checksMax, unsampled).collectInto(groups);
-        CheckKeyResolver runLabels = new CheckKeyResolver(groups);
-        Optional<Job.DeclaredSettings> jobSettings = findJobWideSettings(job);
+    private List<Check> toChecks(
+            IntStream numbers, JobGroups groups, JobSnapshot job, Set<GroupRuns.Presence> unsampled) {
         List<Check> checks = new ArrayList<>();
-        runLabels
-                .groupByCheckKey(groups)
-                .forEach((checkKey, members) -> checks.add(Check.of(checkKey, members, jobSettings, policies)));
+        numbers.forEach(number -> checks.add(groups.toCheck(number, job, unsampled)));
         checks.sort(Comparator.comparing(check -> check.key().labels()));
         checks.addAll(createPlaceholderChecks(job, checks));
-        return buildSnapshot(
-                job,
-                checks,
-                runLabels.mayMergeGroups() ? new RelevantGroupSelector.Counts(counts.storedGroups(), 0, 0) : counts);
+        return checks;
+    }
+
+    /**
+     * Reads only the check of a stored group, whose cost hardly depends on the job's other groups. Returns empty if the
+     * check is large, if the job has no other groups, or if their run labels may matter.
+     */
+    @SuppressWarnings("ReferenceEquality") // adjacent groups share their policy
+    Optional<JobSnapshot> tryReadCheckOf(Group group) {
+        String name = group.key().job();
+        CheckKey checkKey = CheckKey.of(group.key(), policyOfStored(group).jobPolicy());
+        long hash = checkKey.labels().hash64();
+        List<GroupRuns> members = new ArrayList<>();
+        List<GroupPolicy> seenPolicies = new ArrayList<>();
+        int[] groupCount = {0};
+        // Reading every group would cost a hundred times as much as reading its policy.
+        forEachLeaf(view.byKey(), name, (leaf, from, to) -> {
+            List<GroupPolicy> groupPolicies = GroupPolicy.of(leaf, policies);
+            groupCount[0] += to - from;
+            GroupPolicy previous = null;
+            for (int i = from; i < to; i++) {
+                GroupPolicy policy = groupPolicies.get(i);
+                if (policy != previous) {
+                    seenPolicies.add(policy);
+                    previous = policy;
+                }
+                if (policy.checkKeyHash() == hash && members.size() <= JobGroups.LATEST_MAX) {
+                    members.add(new GroupRuns(leaf.value(i), GroupRuns.Presence.STORED, policy));
+                }
+            }
+        });
+        Optional.ofNullable(view.byKey().get(checkKey.labels()))
+                .map(exact -> new GroupRuns(exact, GroupRuns.Presence.STORED, policyOfStored(exact)))
+                .filter(exact -> exact.groupPolicy().checkKeyHash() == 0)
+                .ifPresent(members::add);
+        forEachUnstoredGroup(name, (other, presence, policy) -> {
+            groupCount[0]++;
+            seenPolicies.add(policy);
+            if (policy.checkKeyHashOf(other.key()) == hash && members.size() <= JobGroups.LATEST_MAX) {
+                members.add(new GroupRuns(other, presence, policy));
+            }
+        });
+        if (members.isEmpty()
+                || members.size() > JobGroups.LATEST_MAX
+                || members.size() == groupCount[0]
+                || CheckKeyResolver.isNeeded(seenPolicies)) {
+            return Optional.empty();
+        }
+        JobSnapshot job = readWithoutChecks(name, members.size(), redactor());
+        return Optional.of(job.withSample(List.of(job.toCheck(checkKey, members)), CheckSampler.Omitted.NONE));
+    }
+
+    /** Reads a job with at least the check of a stored group, which is the first. */
+    JobSnapshot readCheckOf(Group group) {
+        String name = group.key().job();
+        JobGroups groups = new JobGroups(visitor -> forEachRelevantGroup(name, visitor));
+        JobSnapshot job = readWithoutChecks(name, groups.storedCount(), redactor());
+        IntStream number =
+                groups.findChecks(each -> each.key().equals(group.key())).limit(1);
+        return groups.checkCount() == 1
+                ? job.withAllChecks(toChecks(number, groups, job, Set.of()))
+                : job.withSample(
+                        number.mapToObj(each -> groups.toCheck(each, job, Set.of()))
+                                .toList(),
+                        CheckSampler.Omitted.NONE);
     }
 
     /**
@@ -215,41 +212,61 @@ final class JobReader {
      * created the group.
      */
     JobSnapshot readSingleGroup(Group group) {
-        List<GroupRuns> groups = new ArrayList<>(List.of(toGroupRuns(group, GroupRuns.Presence.STORED)));
+        List<GroupRuns> groups =
+                new ArrayList<>(List.of(new GroupRuns(group, GroupRuns.Presence.STORED, policyOfStored(group))));
         Optional.ofNullable(view.history().refusedGroups().byKey().get(group.key()))
                 .flatMap(this::toRefusedGroupRuns)
                 .ifPresent(groups::add);
-        String job = group.key().job();
-        return buildSnapshot(
-                job,
-                List.of(Check.of(new CheckKey(group.key()), groups, findJobWideSettings(job), policies)),
-                new RelevantGroupSelector.Counts(1, 0, 0));
+        JobSnapshot job = readWithoutChecks(group.key().job(), 1, redactor());
+        return job.withAllChecks(List.of(job.toCheck(new CheckKey(group.key()), groups)));
     }
 
-    private JobSnapshot buildSnapshot(String job, List<Check> checks, RelevantGroupSelector.Counts counts) {
+    private JobSnapshot readWithoutChecks(String job, int storedGroups, Redactor redactor) {
         Optional<PushHistory> history = pushHistoryOf(job);
         return new JobSnapshot(
                 job,
-                checks,
-                counts,
+                List.of(),
+                /* isSample= */ true,
+                CheckSampler.Omitted.NONE,
+                storedGroups,
                 history,
                 Suppliers.memoize(() -> history.flatMap(LearnedSchedule::of)),
-                counts.storedGroups() > 0 ? learnedDueTimeOf(job) : Optional.empty(),
+                storedGroups > 0 ? learnedDueTimeOf(job) : Optional.empty(),
                 runCountersOf(job),
-                policies.rules(),
-                redactor());
+                policies,
+                redactor);
     }
 
-    private RelevantGroupSelector selectRelevantGroups(String job, int checksMax, Set<GroupRuns.Presence> unsampled) {
-        RelevantGroupSelector selector = new RelevantGroupSelector(prefilter, checksMax, unsampled, action -> {
-            forEachGroup(view.byKey(), job, action);
-            forEachGroup(view.history().tombstones().byKey(), job, action);
-            findRefusedGroups(job).forEach(each -> action.accept(each.group(), each.groupPolicy()));
+    /** Returns a hash of the data from which a job's status is evaluated, except the trash. */
+    long fingerprintOf(String job) {
+        long[] sum = {readWithoutChecks(job, 1, redactor()).fingerprint()};
+        forEachRelevantGroup(job, (group, presence, policy) -> sum[0] += JobGroups.fingerprintOf(group, presence));
+        return sum[0];
+    }
+
+    <T extends JobCache.Result> JobCache.Key<T> cacheKeyOf(Class<T> type, String job) {
+        return new JobCache.Key<>(type, job, visibleGroups);
+    }
+
+    /** Returns whether a job has at most the given number of stored groups, and of group tombstones. */
+    boolean hasAtMost(String job, int groups) {
+        return Stream.of(view.byKey(), view.history().tombstones().byKey()).allMatch(tree -> {
+            int[] count = {0};
+            tree.visitFrom(GroupingKey.ofJob(job), (key, group) -> key.job().equals(job) && ++count[0] <= groups);
+            return count[0] <= groups;
         });
+    }
+
+    /** Visits the stored groups of a job, the tombstones that still affect it, and its rejected groups. */
+    private void forEachRelevantGroup(String job, JobGroups.Visitor visitor) {
         forEachGroup(
                 view.byKey(),
                 job,
-                (group, groupPolicy) -> selector.offer(group, GroupRuns.Presence.STORED, groupPolicy));
+                (group, groupPolicy) -> visitor.visit(group, GroupRuns.Presence.STORED, groupPolicy));
+        forEachUnstoredGroup(job, visitor);
+    }
+
+    private void forEachUnstoredGroup(String job, JobGroups.Visitor visitor) {
         forEachGroup(view.history().tombstones().byKey(), job, (group, groupPolicy) -> {
             GroupRuns tombstone = new GroupRuns(
                     group, group.isExpired() ? GroupRuns.Presence.EXPIRED : GroupRuns.Presence.DELETED, groupPolicy);
@@ -264,11 +281,10 @@ final class JobReader {
             boolean hasEnded = !group.retainsFailures()
                     && policies.findRuleSetting(group.key(), Rule::eachGroup).orElse(false);
             if (isRelevant && !hasEnded) {
-                selector.offer(group, tombstone.presence(), groupPolicy);
+                visitor.visit(group, tombstone.presence(), groupPolicy);
             }
         });
-        findRefusedGroups(job).forEach(selector::alwaysInclude);
-        return selector;
+        findRefusedGroups(job).forEach(each -> visitor.visit(each.group(), each.presence(), each.groupPolicy()));
     }
 
     private List<GroupRuns> findRefusedGroups(String job) {
@@ -291,10 +307,11 @@ final class JobReader {
      * Returns a placeholder check for each schedule that names the job but matches no group. The placeholder keeps the
      * last run time of deleted groups.
      */
-    private List<Check> createPlaceholderChecks(String job, List<Check> checks) {
+    private List<Check> createPlaceholderChecks(JobSnapshot snapshot, List<Check> checks) {
+        String job = snapshot.name();
         List<JobPolicyFactory.ExpectedJobRule> expectingRules = policies.findRulesExpecting(job);
-        Optional<Job.DeclaredSettings> pingSettings =
-                findJobWideSettings(job).filter(settings -> settings.settings().expectsRuns());
+        Optional<Job.DeclaredSettings> pingSettings = snapshot.jobWideSettings()
+                .filter(settings -> settings.settings().expectsRuns());
         if (expectingRules.isEmpty() && pingSettings.isEmpty()) {
             return List.of();
         }
@@ -367,9 +384,7 @@ final class JobReader {
 
     /** Returns every grouping key with stored data about a job, or about the check with the given key. */
     List<GroupingKey> findGroupingKeys(String job, Optional<GroupingKey> checkKey) {
-        List<GroupRuns> sample = new ArrayList<>();
-        selectRelevantGroups(job, RelevantGroupSelector.LATEST_MAX, Set.of()).collectInto(sample);
-        CheckKeyResolver runLabels = new CheckKeyResolver(sample);
+        CheckKeyResolver runLabels = new JobGroups(visitor -> forEachRelevantGroup(job, visitor)).resolver();
         Set<GroupingKey> keys = new TreeSet<>();
         BiConsumer<Group, GroupPolicy> collector = (group, groupPolicy) -> {
             if (checkKey.isEmpty()
@@ -380,42 +395,40 @@ final class JobReader {
         forEachGroup(view.byKey(), job, collector);
         forEachGroup(view.history().tombstones().byKey(), job, collector);
         findRefusedGroups(job).forEach(each -> collector.accept(each.group(), each.groupPolicy()));
-        findJobWideSettings(job)
+        runCountersOf(job)
+                .jobWideSettings()
                 .filter(settings -> isVisible(settings.key()))
                 .map(settings -> Placeholders.forExpectedGroup(settings.key(), 0))
                 .ifPresent(group -> collector.accept(group, GroupPolicy.of(group, policies)));
         return List.copyOf(keys);
     }
 
-    /** Visits the stored groups that may be failing. */
-    void forEachPossiblyFailing(Consumer<Group> action) {
-        forEachGroup(view.byKey(), (group, groupPolicy) -> {
-            if (!groupPolicy.isFailureFree()) {
-                action.accept(group);
-            }
-        });
-        view.history()
-                .refusedGroups()
-                .byKey()
-                .forEachEntry((key, entry) ->
-                        Optional.ofNullable(view.byKey().get(key)).ifPresent(action));
-    }
-
     private GroupRuns toGroupRuns(Group group, GroupRuns.Presence presence) {
         return new GroupRuns(group, presence, GroupPolicy.of(group, policies));
     }
 
-    private void forEachGroup(SortedTree<GroupingKey, Group> groups, BiConsumer<Group, GroupPolicy> action) {
-        for (Leaf<GroupingKey, Group> leaf : groups) {
-            List<GroupPolicy> groupPolicies = GroupPolicy.of(leaf, policies).policies();
-            for (int i = 0; i < leaf.size(); i++) {
-                action.accept(leaf.value(i), groupPolicies.get(i));
-            }
-        }
+    private GroupPolicy policyOfStored(Group group) {
+        Leaf<GroupingKey, Group> leaf =
+                view.byKey().leavesFrom(group.key()).iterator().next();
+        return GroupPolicy.of(leaf, policies).get(leaf.ceilingIndex(group.key(), Comparator.naturalOrder()));
     }
 
     private void forEachGroup(
             SortedTree<GroupingKey, Group> groups, String job, BiConsumer<Group, GroupPolicy> action) {
+        forEachLeaf(groups, job, (leaf, from, to) -> {
+            List<GroupPolicy> groupPolicies = GroupPolicy.of(leaf, policies);
+            for (int i = from; i < to; i++) {
+                action.accept(leaf.value(i), groupPolicies.get(i));
+            }
+        });
+    }
+
+    /** Receives the positions of a job's groups in one tree leaf. */
+    private interface LeafVisitor {
+        void visit(Leaf<GroupingKey, Group> leaf, int from, int to);
+    }
+
+    private static void forEachLeaf(SortedTree<GroupingKey, Group> groups, String job, LeafVisitor visitor) {
         if (groups.isEmpty()) {
             return;
         }
@@ -424,23 +437,17 @@ final class JobReader {
         for (Leaf<GroupingKey, Group> leaf : groups.leavesFrom(first)) {
             int from = isFirstLeaf ? leaf.ceilingIndex(first, Comparator.naturalOrder()) : 0;
             isFirstLeaf = false;
-            List<GroupPolicy> groupPolicies = GroupPolicy.of(leaf, policies).policies();
-            boolean fillsLeaf = leaf.key(leaf.size() - 1).job().equals(job);
-            for (int i = from; i < leaf.size(); i++) {
-                if (!fillsLeaf && !leaf.key(i).job().equals(job)) {
-                    return;
-                }
-                action.accept(leaf.value(i), groupPolicies.get(i));
+            int to = leaf.key(leaf.size() - 1).job().equals(job) ? leaf.size() : from;
+            while (to < leaf.size() && leaf.key(to).job().equals(job)) {
+                to++;
+            }
+            if (from < to) {
+                visitor.visit(leaf, from, to);
+            }
+            if (to < leaf.size()) {
+                return;
             }
         }
-    }
-
-    /** Returns the job-wide ping settings stored by log format 8, if any. */
-    private Optional<Job.DeclaredSettings> findJobWideSettings(String job) {
-        return runCountersOf(job)
-                .jobWideSettings()
-                .map(settings -> new Job.DeclaredSettings(
-                        settings.settings(), settings.key(), settings.source(), settings.sinceNanos()));
     }
 
     private JobRunCounters runCountersOf(String job) {
@@ -451,15 +458,16 @@ final class JobReader {
         return Optional.ofNullable(histories.seek(job));
     }
 
-    private Optional<DueTime> learnedDueTimeOf(String job) {
+    Optional<DueTime> learnedDueTimeOf(String job) {
         PushHistory pushes = histories.seek(job);
         boolean hasLapsed = pushes == null
                 || (pushes.lastPushSeconds() - pushes.firstPushSeconds() < SINGLE_RUN_SECONDS
                         && now.getEpochSecond() - pushes.lastPushSeconds() > SINGLE_RUN_SECONDS);
-        return hasLapsed
-                ? Optional.empty()
-                : histories.elementAtCursor(
-                        leaf -> leaf.computeIfAbsent(LearnedDueTimes.class, LearnedDueTimes::of).dueTimes);
+        return hasLapsed ? Optional.empty() : histories.elementAtCursor(JobReader::learnedDueTimesOf);
+    }
+
+    JobPolicyFactory policies() {
+        return policies;
     }
 
     Redactor redactor() {

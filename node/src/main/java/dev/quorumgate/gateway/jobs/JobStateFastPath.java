@@ -1,6 +1,9 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.policy.JobPolicy;
+import dev.quorumgate.gateway.jobs.policy.JobPolicyFactory;
+import dev.quorumgate.gateway.jobs.policy.OverduePrefilter;
 import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.state.view.Group;
@@ -36,6 +39,10 @@ final class JobStateFastPath {
         return job;
     }
 
+    boolean isEligible() {
+        return isEligible;
+    }
+
     long lastRunNanos() {
         return lastRunNanos;
     }
@@ -48,6 +55,7 @@ final class JobStateFastPath {
             lastRunNanos = Math.max(lastRunNanos, group.lastRunNanos());
             mayHaveOverdueGroup = mayHaveOverdueGroup
                     || (nextPolicy.checkKeyHash() == 0 && prefilter.mayBeOverdue(group, nextPolicy.jobPolicy()));
+            isEligible = !mayHaveOverdueGroup || groupCount == 1;
         }
     }
 
@@ -70,6 +78,6 @@ final class JobStateFastPath {
         boolean mayBeOverdue = learned.isPresent()
                 ? Deadline.of(learned.get(), policy.grace(), List.of()).isOverdue(now)
                 : prefilter.mayBeOverdue(lastRunNanos, policy);
-        return mayBeOverdue || (mayHaveOverdueGroup && groupCount > 1) ? null : Job.State.OK;
+        return mayBeOverdue ? null : Job.State.OK;
     }
 }

@@ -3,7 +3,6 @@ package dev.quorumgate.gateway.jobs;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.runs.PushHistory;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +21,7 @@ final class MissedRuns {
         List<MissedPeriod> periods = new ArrayList<>();
         evaluation.expectedRuns().stream()
                 .filter(ExpectedRun::isPerCheck)
-                .forEach(each -> addMissedPeriods(each, evaluation.now(), periods));
+                .forEach(each -> addMissedPeriods(each, periods));
         int checkCount = evaluation.expectedCheckCount();
         return runs.stream()
                 .map(run -> {
@@ -30,25 +29,38 @@ final class MissedRuns {
                     List<MissedPeriod> matching = periods.stream()
                             .filter(each -> time >= each.from && time < each.until)
                             .toList();
+                    long omitted = evaluation.snapshot().omitted().missedFromSeconds().stream()
+                            .filter(from -> time >= from)
+                            .count();
                     return matching.isEmpty() || run.result() != PastRun.Result.OK
                             ? run
                             : PastRun.missed(
                                     run.time(),
-                                    matching.size() + " of " + checkCount + " groups did not run",
+                                    (matching.size() + omitted) + " of " + checkCount + " groups did not run",
                                     Optional.of(matching.get(0).check));
                 })
                 .toList();
     }
 
-    private static void addMissedPeriods(ExpectedRun expected, Instant now, List<MissedPeriod> periods) {
+    /** Returns the time from which the job's runs lack an overdue check. */
+    static long missedFromSeconds(ExpectedRun overdue) {
+        return overdue.due().expected()
+                - TimeUnit.NANOSECONDS.toSeconds(overdue.latestCheck().runWindowNanos());
+    }
+
+    static boolean mayHaveSkippedRun(CheckRuns check) {
+        return check.longestGapSeconds() >= 3 * TimeUnit.NANOSECONDS.toSeconds(check.runWindowNanos());
+    }
+
+    private static void addMissedPeriods(ExpectedRun expected, List<MissedPeriod> periods) {
         CheckRuns check = expected.latestCheck();
         GroupingKey key = check.check().key().labels();
         long runWindow = TimeUnit.NANOSECONDS.toSeconds(check.runWindowNanos());
-        if (expected.due().isOverdue(now)) {
-            periods.add(new MissedPeriod(key, expected.due().expected() - runWindow, Long.MAX_VALUE));
+        if (check.clock().isOverdue(expected.due())) {
+            periods.add(new MissedPeriod(key, missedFromSeconds(expected), Long.MAX_VALUE));
         }
-        if (check.check().groups().size() > RunTimeline.LENGTH && check.longestGapSeconds() < 3 * runWindow) {
-            return; // no gap between the check's latest runs
+        if (check.check().groups().size() > RunTimeline.LENGTH && !mayHaveSkippedRun(check)) {
+            return;
         }
         for (PushHistory.Gap gap :
                 RunTimeline.pushHistoryOf(check).map(PushHistory::gaps).orElse(List.of())) {

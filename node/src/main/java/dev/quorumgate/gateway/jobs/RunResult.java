@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.jobs.model.FailureCause;
+import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.metrics.model.GroupingKey;
 import java.time.Duration;

@@ -5,6 +5,7 @@ import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.gateway.schedule.LearnedSchedule;
+import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.Run;
@@ -93,7 +94,7 @@ final class RunTimeline {
         this.now = now;
         this.isRunning = checks.stream()
                 .anyMatch(check -> check.startedRuns().runningSince().isPresent());
-        this.burstGapSeconds = computeBurstGap();
+        this.burstGapSeconds = burstGapSeconds(history, expectation.map(Job.Expectation::schedule));
         history.ifPresent(this::addBursts);
         checks.forEach(this::addResults);
     }
@@ -170,15 +171,14 @@ final class RunTimeline {
         return List.copyOf(runs.subList(Math.max(0, runs.size() - LENGTH), runs.size()));
     }
 
-    private long computeBurstGap() {
+    /** Returns the gap between pushes from which they belong to different runs. */
+    static long burstGapSeconds(Optional<PushHistory> history, Optional<Schedule> expected) {
         long longest = history.stream()
                 .flatMap(pushes -> pushes.gaps().stream())
                 .mapToLong(PushHistory.Gap::seconds)
                 .max()
                 .orElse(0);
-        return Stream.concat(
-                        expectation.map(Job.Expectation::schedule).stream(),
-                        history.flatMap(LearnedSchedule::of).stream())
+        return Stream.concat(expected.stream(), history.flatMap(LearnedSchedule::of).stream())
                 .map(schedule -> schedule.interval().toSeconds() / 2)
                 .min(Comparator.naturalOrder())
                 .map(half -> Math.max(1, Math.min(half, BURST_GAP_MAX)))

@@ -1,7 +1,10 @@
 package dev.quorumgate.gateway.jobs;
 
+import com.google.common.collect.Comparators;
 import dev.quorumgate.common.text.Quantities;
+import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
+import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.gateway.schedule.CronSchedule;
 import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -12,7 +15,6 @@ import dev.quorumgate.state.select.SelectorMatcher;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -24,16 +26,16 @@ import org.jspecify.annotations.Nullable;
 final class StartedRuns {
     private final Check check;
     private final JobSnapshot job;
-    private final long nowNanos;
+    private final EvaluationClock clock;
     private final Supplier<Duration> defaultLimit;
     private final List<Deadline.ActiveRun> activeRuns = new ArrayList<>(0);
     private @Nullable Instant runningSince;
     private @Nullable Instant firstStart;
 
-    StartedRuns(Check check, JobSnapshot job, long nowNanos, Supplier<Duration> defaultLimit) {
+    StartedRuns(Check check, JobSnapshot job, EvaluationClock clock, Supplier<Duration> defaultLimit) {
         this.check = check;
         this.job = job;
-        this.nowNanos = nowNanos;
+        this.clock = clock;
         this.defaultLimit = defaultLimit;
     }
 
@@ -48,7 +50,7 @@ final class StartedRuns {
             Instant time = Instant.ofEpochSecond(0, start.timeNanos());
             firstStart = earlier(firstStart, time);
             Duration limit = limitOf(group);
-            if (nowNanos > start.timeNanos() + limit.toNanos()) {
+            if (clock.isAfter(start.timeNanos() + limit.toNanos())) {
                 FailureCause cause = FailureCause.forUnfinishedRun(group.key(), start, limit, pings.logOf(start));
                 failures.add(group.createResult(RunResult.Source.PING, 0, start.timeNanos(), start.host(), cause));
             } else if (group.retainsFailures() && pings.isInProgress(start)) {
@@ -126,15 +128,18 @@ final class StartedRuns {
     static Duration learnLimit(Check check, JobSnapshot job) {
         List<PingHistory> pings = check.groups().stream().map(GroupRuns::pings).toList();
         Optional<Duration> longest = PingHistory.findLongestRecentSuccess(pings.stream());
-        Duration limit = job.runCounters().learnLimit(longest);
         if (longest.isEmpty()
                 && pings.stream().anyMatch(history -> !history.finishedRuns().isEmpty())) {
             return JobRunCounters.FIRST_RUN_LIMIT;
         }
-        // The job's other checks may be much shorter tasks.
-        return longest.isPresent() || job.checks().size() == 1
-                ? limit
-                : Collections.max(List.of(limit, JobRunCounters.FIRST_RUN_LIMIT));
+        return longest.isEmpty() && job.hasSeveralChecks()
+                ? limitForNewCheck(job.runCounters())
+                : job.runCounters().learnLimit(longest);
+    }
+
+    /** Returns the time limit of a check's first run. The job's other checks may be much shorter tasks. */
+    static Duration limitForNewCheck(JobRunCounters counters) {
+        return Comparators.max(counters.learnLimit(Optional.empty()), JobRunCounters.FIRST_RUN_LIMIT);
     }
 
     List<Deadline.ActiveRun> activeRuns() {

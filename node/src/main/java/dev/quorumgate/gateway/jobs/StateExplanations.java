@@ -4,6 +4,7 @@ import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.gateway.checks.RuleYamlWriter;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.policy.CheckKey;
 import dev.quorumgate.gateway.schedule.IntervalSchedule;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -120,7 +121,7 @@ record StateExplanations(JobEvaluation evaluation) {
         if ((isOneOfSeveral && check.hasRunOnce())
                 || (learned.toHours() >= 6 && age < WEEK_OF_RUNS.toSeconds())
                 || check.longestGapSeconds() > suggested.nextDueTime(0).overdue() // an agent in a pool
-                || suggested.nextDueTime(last).isOverdue(evaluation.now())
+                || evaluation.clock().isOverdue(suggested.nextDueTime(last))
                         != (evaluation.stateOf(check) == Job.State.OVERDUE)) {
             return Optional.empty();
         }

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 
 /**
  * Limits the total memory used by concurrent requests. A separate pool is reserved for small requests. A request that
@@ -29,6 +30,7 @@ public final class MemoryBudget {
     private final Pool reserved;
     private final Deque<Waiter> waiters = new ArrayDeque<>();
     private long waitingBodyBytes;
+    private volatile LongSupplier freeHeapBytes = () -> Long.MAX_VALUE;
 
     private record Waiter(Lease lease, long bytes, int bodyBytes, Executor executor, CompletableFuture<Void> granted) {}
 
@@ -49,6 +51,11 @@ public final class MemoryBudget {
         this.reserved = new Pool(limit / RESERVED_POOL_DIVISOR);
     }
 
+    /** Lets a request exceed the limit only if it fits into the heap that the stored data leaves free. */
+    public void limitBorrowing(LongSupplier freeBytes) {
+        freeHeapBytes = freeBytes;
+    }
+
     private static final class Pool {
         private final long limit;
         private long used;
@@ -65,21 +72,26 @@ public final class MemoryBudget {
         private long acquiredBytes;
         private boolean hasAcquireFailed;
 
+        /** Measured only once, because that reads all groups. */
+        private long freeBytes = -1;
+
         /**
          * Acquires additional memory without waiting. Acquires nothing on failure.
          *
-         * @throws RequestException if too little memory is free (503), or the request exceeds the per-request maximum
-         *     (413)
+         * @throws RequestException if too little memory is free (503), if the request exceeds the per-request maximum
+         *     (413), or if it does not fit beside the stored data (507)
          */
         public void acquire(long bytes) {
             long targetBytes = acquiredBytes + bytes;
             if (targetBytes > requestBytesMax) {
                 throw new RequestException(
                         RefusalReason.TOO_LARGE,
-                        "the request may need " + targetBytes + " bytes of memory, and this node allows "
-                                + requestBytesMax
-                                + " per request; push less at a time, or give the node more memory ("
+                        "the request may need more than the " + requestBytesMax
+                                + " bytes of memory that this node allows per request; push less at a time, or give the node more memory ("
                                 + Alarm.HEAP_SETTING + ")");
+            }
+            if (targetBytes > limit) {
+                checkFreeHeap(targetBytes);
             }
             if (targetBytes > heldBytes) {
                 synchronized (MemoryBudget.this) {
@@ -90,6 +102,19 @@ public final class MemoryBudget {
                 }
             }
             acquiredBytes = targetBytes;
+        }
+
+        private void checkFreeHeap(long targetBytes) {
+            if (freeBytes < 0) {
+                freeBytes = Math.max(limit, freeHeapBytes.getAsLong());
+            }
+            if (targetBytes > freeBytes) {
+                throw new RequestException(
+                        RefusalReason.NO_SPACE,
+                        "the request may need more than the " + freeBytes
+                                + " bytes of memory that the stored data leaves free; push less at a time, delete groups, or give the node more memory ("
+                                + Alarm.HEAP_SETTING + ")");
+            }
         }
 
         /**
@@ -162,6 +187,10 @@ public final class MemoryBudget {
 
     public Lease newLease() {
         return new Lease();
+    }
+
+    long requestBytesMax() {
+        return requestBytesMax;
     }
 
     public synchronized long usedBytes() {

@@ -4,6 +4,7 @@ import com.google.common.base.Utf8;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.metrics.format.ByteBuilder;
 import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -18,12 +19,15 @@ final class ParseLimits {
     /** The near-worst-case memory cost of each grouping label byte that is copied into a metric. */
     private static final int BYTES_PER_LABEL_BYTE = 4;
 
+    /** The memory for the reference to a grouping label and for its protobuf framing, in each metric. */
+    private static final int BYTES_PER_LABEL = 20;
+
     /**
      * The memory initially reserved per body byte, which covers the parser, the body itself and some grouping labels.
      */
     private static final int INITIAL_BYTES_PER_BODY_BYTE = ParserMemory.WORST_BYTES_PER_BYTE + 4;
 
-    /** Admin port bodies up to this size bypass the memory budget, because the admin port's limits cover them. */
+    /** Admin port bodies up to this size may bypass the memory budget, so that busy clients cannot delay operators. */
     private static final int OPERATOR_BYTES_MAX = 8 << 20;
 
     private final MemoryBudget memory;
@@ -36,6 +40,15 @@ final class ParseLimits {
 
     Usage newUsage(Client client) {
         return new Usage(client);
+    }
+
+    private boolean bypassesBudget(Client client, int bodyBytes) {
+        if (!client.isOperator() || bodyBytes > OPERATOR_BYTES_MAX) {
+            return false;
+        }
+        // The estimates are pessimistic, and the node's own takeover would skip a rejected metric for good.
+        boolean isFromNode = client.request().equals(RequestLine.NONE);
+        return isFromNode || (long) ParserMemory.WORST_BYTES_PER_BYTE * bodyBytes <= memory.requestBytesMax();
     }
 
     /** Tracks the parsing memory of one request. Each method rejects the request if it would exceed a limit. */
@@ -55,7 +68,7 @@ final class ParseLimits {
          * Runs a parser once enough memory is free, and then releases the memory. The parser may run more than once.
          */
         <T> CompletableFuture<T> parse(ByteBuilder body, Supplier<T> parser) {
-            isBudgeted = !client.isOperator() || body.length() > OPERATOR_BYTES_MAX;
+            isBudgeted = !bypassesBudget(client, body.length());
             if (!isBudgeted) {
                 return CompletableFuture.completedFuture(parser.get());
             }
@@ -129,7 +142,8 @@ final class ParseLimits {
                                 + "; push less at a time, or raise --push.max-body-size");
             }
             labelBytes += keyBytes * metrics;
-            acquire(BYTES_PER_LABEL_BYTE * keyBytes * metrics);
+            long framingBytes = BYTES_PER_LABEL * (key.labels().size() - 1L); // the parser has charged the job
+            acquire((BYTES_PER_LABEL_BYTE * keyBytes + framingBytes) * metrics);
         }
 
         PushResult.Size parsedSize() {
@@ -139,7 +153,14 @@ final class ParseLimits {
         void acquire(long bytes) {
             if (isBudgeted) {
                 requestedBytes += bytes;
-                lease.acquire(bytes);
+                try {
+                    lease.acquire(bytes);
+                } catch (RequestException e) {
+                    // An import stops if the cluster is full, but must continue after a group that is too large.
+                    throw client.isOperator() && e.reason() == RefusalReason.NO_SPACE
+                            ? new RequestException(RefusalReason.TOO_LARGE, String.valueOf(e.getMessage()))
+                            : e;
+                }
             }
         }
     }

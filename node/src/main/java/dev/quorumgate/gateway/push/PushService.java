@@ -192,9 +192,11 @@ public final class PushService {
                 push,
                 body,
                 command -> reader.readLinearizable()
-                        .thenApplyAsync(view -> CommandExecutor.dryRun(view, command, nowNanos)
-                                .outcomes()
-                                .get(0)));
+                        .thenApplyAsync(
+                                view -> CommandExecutor.dryRun(view, command, nowNanos)
+                                        .outcomes()
+                                        .get(0),
+                                client.executor()));
     }
 
     private CompletableFuture<PushResult> processPush(
@@ -377,7 +379,7 @@ public final class PushService {
         usage.acquireForBody(body.length()); // again: the decoded messages need as much as the metrics
         List<ResourceExport> resources = new ArrayList<>();
         try {
-            for (ExportedResource resource : encoding.parseRequest(body.stream())) {
+            for (ExportedResource resource : encoding.parseRequest(body.stream(), usage::acquire)) {
                 resources.add(new ResourceExport(
                         resource,
                         resources.size(),

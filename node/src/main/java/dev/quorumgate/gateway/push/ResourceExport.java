@@ -128,6 +128,11 @@ final class ResourceExport {
             throw new RequestException(
                     RefusalReason.UNAVAILABLE, "not stored, because the rules have just changed; send it again");
         }
+        if (outcome instanceof Outcome.SendersFull) {
+            throw new RequestException(
+                    RefusalReason.UNAVAILABLE,
+                    "not stored, because the cluster has no memory to track another process; send it again later, send deltas, or give the nodes more memory");
+        }
         if (outcome instanceof Outcome.Exported exported) {
             return toRefusedResult(
                             RefusalReason.of(exported.cause()), exported.refused(), exported.evictedSenderPoints())

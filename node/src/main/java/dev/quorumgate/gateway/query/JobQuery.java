@@ -7,6 +7,7 @@ import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -44,10 +45,12 @@ public record JobQuery(
     /** Returns the matching jobs on all pages. */
     public JobList findJobs(JobEvaluator evaluator) {
         try {
-            return JobList.of(
-                            evaluator,
-                            JobSearch.buildNameFilter(search, evaluator).and(name -> job.isEmpty() || job.equals(name)),
-                            order)
+            if (job.isEmpty()) {
+                return JobSearch.findJobs(search, evaluator, order).filterByState(state);
+            }
+            boolean isMatch = search.isEmpty()
+                    || JobSearch.findJobNames(search, evaluator).contains(job);
+            return JobList.ofNames(evaluator, isMatch ? List.of(job) : List.of(), order)
                     .filterByState(state);
         } catch (SelectorTooExpensiveException | InvalidParameterException e) {
             throw RequestException.invalidParameter(SearchQuery.PARAMETER, String.valueOf(e.getMessage()));

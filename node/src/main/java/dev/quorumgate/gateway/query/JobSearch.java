@@ -3,6 +3,8 @@ package dev.quorumgate.gateway.query;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.JobList;
+import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.Rule;
@@ -19,7 +21,6 @@ import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Placeholders;
 import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -42,23 +43,27 @@ public final class JobSearch {
 
     private JobSearch(SearchQuery search, Rules rules) {
         this.rules = rules;
-        this.selection = new Selection(search.selector(), Selection.STEPS_MAX);
+        this.selection = Selection.forRead(search.selector());
         this.words = new WordMatcher(search.words());
         this.selectsHost = search.selector().matchers().stream()
                 .anyMatch(matcher -> matcher.name().equals(HOST));
     }
 
-    /** Returns a predicate that accepts the names of the jobs that match the search. */
-    public static Predicate<String> buildNameFilter(SearchQuery search, JobEvaluator evaluator)
+    /** Returns the jobs that match the search. */
+    public static JobList findJobs(SearchQuery search, JobEvaluator evaluator, JobOrder order)
             throws SelectorTooExpensiveException, InvalidParameterException {
-        if (search.isEmpty()) {
-            return any -> true;
-        }
+        return search.isEmpty()
+                ? JobList.of(evaluator, any -> true, order)
+                : JobList.ofNames(evaluator, findJobNames(search, evaluator), order);
+    }
+
+    /** Returns the distinct names of the jobs that match a search, in natural order. */
+    static List<String> findJobNames(SearchQuery search, JobEvaluator evaluator)
+            throws SelectorTooExpensiveException, InvalidParameterException {
         JobSearch jobSearch = new JobSearch(search, evaluator.view().rules().document());
-        List<String> sorted = search.selector().programSize() > 0
+        return search.selector().programSize() > 0
                 ? SelectorExecutor.runExclusively(() -> jobSearch.findJobNames(evaluator))
                 : jobSearch.findJobNames(evaluator);
-        return name -> Collections.binarySearch(sorted, name) >= 0;
     }
 
     private List<String> findJobNames(JobEvaluator evaluator) throws SelectorTooExpensiveException {
@@ -70,8 +75,7 @@ public final class JobSearch {
                 addJobIfMatches(Placeholders.forExpectedGroup(key, 0));
             }
         }
-        Collections.sort(matchingJobs);
-        return matchingJobs;
+        return matchingJobs.stream().sorted().distinct().toList();
     }
 
     private List<GroupingKey> findKeysWithoutGroup(StateView view) {

@@ -110,7 +110,7 @@ public record SearchQuery(GroupSelector selector, List<String> words) {
      * the client's address, the node, and the request if the key is incomplete.
      */
     public List<RefusedPush> filterRefusedPushes(List<RefusedPush> pushes) throws SelectorTooExpensiveException {
-        Selection selection = new Selection(selector, Selection.STEPS_MAX);
+        Selection selection = Selection.forRead(selector);
         WordMatcher matcher = new WordMatcher(words);
         List<RefusedPush> matches = new ArrayList<>();
         for (RefusedPush push : pushes) {

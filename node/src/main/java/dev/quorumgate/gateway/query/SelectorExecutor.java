@@ -27,7 +27,7 @@ final class SelectorExecutor {
     /** Removes the groups that a selector does not match. */
     static void retainMatching(List<Group> groups, GroupSelector selector) throws SelectorTooExpensiveException {
         if (!selector.matchers().isEmpty()) {
-            retainMatching(groups, new Selection(selector, Selection.STEPS_MAX));
+            retainMatching(groups, Selection.forRead(selector));
         }
     }
 

@@ -114,8 +114,8 @@ public final class SeriesQuery {
     }
 
     private Result find(Group group) throws SelectorTooExpensiveException, InvalidParameterException {
-        Selection byName = new Selection(nameSelector, Selection.STEPS_MAX);
-        Selection byLabels = new Selection(labelSelector, Selection.STEPS_MAX);
+        Selection byName = Selection.forRead(nameSelector);
+        Selection byLabels = Selection.forRead(labelSelector);
         boolean selectsWholeFamily = labelNames.isEmpty() && !isExact;
         SeriesChangeBuilder change = new SeriesChangeBuilder(group.key());
         List<Metric> metrics = new ArrayList<>();

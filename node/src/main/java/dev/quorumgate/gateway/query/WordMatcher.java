@@ -50,7 +50,7 @@ final class WordMatcher {
     private static boolean occursInFamilies(String word, Group group) {
         List<String> names = group.familyNames();
         for (String name : names) {
-            if (occursIn(word, name)) {
+            if (occursIn(word, name) || occursInSampleName(word, name, group)) {
                 return true;
             }
         }
@@ -65,6 +65,23 @@ final class WordMatcher {
             }
         }
         return false;
+    }
+
+    /**
+     * Returns whether the word occurs in a name that Prometheus shows for a histogram or summary, such as
+     * {@code x_bucket}. The word must include the suffix's underscore. Otherwise, a search for {@code bucket} or
+     * {@code count} would find, and offer to delete, every group with a histogram.
+     */
+    private static boolean occursInSampleName(String word, String familyName, Group group) {
+        int underscore = word.lastIndexOf('_');
+        if (underscore < 0 || !familyName.regionMatches(true, familyName.length() - underscore, word, 0, underscore)) {
+            return false;
+        }
+        String suffix = word.substring(underscore); // may be incomplete, because pages search while the user types
+        if ("_sum".startsWith(suffix) || "_count".startsWith(suffix)) {
+            return group.metrics(familyName).type().hasSumAndCount();
+        }
+        return "_bucket".startsWith(suffix) && group.metrics(familyName).type().hasBuckets();
     }
 
     /** Returns whether the word occurs in a UTF-8 byte range. Decodes the bytes only if they are not ASCII. */

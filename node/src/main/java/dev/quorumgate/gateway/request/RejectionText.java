@@ -47,6 +47,7 @@ final class RejectionText {
                     "the (push|body|grouping key|grouping labels) ha(s|ve) (more than )?\\d+ ",
                     "the push (is too large|was rejected$)",
                     "the group would have ",
+                    "the push would overwrite ",
                     "the request needs so much work",
                     "too much to compare",
                     "their process started before ",

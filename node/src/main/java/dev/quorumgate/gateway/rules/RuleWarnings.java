@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 /** Finds likely errors in a valid rules document, such as unknown users and shadowed rules. */
 public final class RuleWarnings {
     private static final Pattern WILDCARD = Pattern.compile("(^|[-_])\\*");
+    private static final Pattern LITERAL_ALTERNATIVES = Pattern.compile("[-\\w|]*");
 
     private RuleWarnings() {}
 
@@ -70,9 +71,7 @@ public final class RuleWarnings {
 
     /** Returns whether the matcher accepts every group that the selector matches. Detects only simple cases. */
     private static boolean isImpliedBy(LabelMatcher matcher, GroupSelector selector) {
-        boolean isAnyJob =
-                matcher.name().equals(GroupingKey.JOB) && matcher.toString().matches("job(!=\"\"|=~\"\\.[*+]\")");
-        return isAnyJob
+        return isAnyJob(matcher)
                 || selector.matchers().stream()
                         .anyMatch(other -> other.equals(matcher)
                                 || (other.name().equals(matcher.name())
@@ -82,12 +81,23 @@ public final class RuleWarnings {
                                                 .isPresent()));
     }
 
+    private static boolean isAnyJob(LabelMatcher matcher) {
+        return matcher.name().equals(GroupingKey.JOB)
+                && switch (matcher.operator()) {
+                    case NOT_EQUAL -> matcher.value().isEmpty();
+                    case MATCHES ->
+                        matcher.value().equals(".*") || matcher.value().equals(".+");
+                    default -> false;
+                };
+    }
+
     private static Optional<List<String>> extractLiteralValues(LabelMatcher matcher) {
         return switch (matcher.operator()) {
             case EQUAL -> Optional.of(List.of(matcher.value()));
             case MATCHES ->
-                Optional.of(List.of(matcher.value().split("\\|", -1)))
-                        .filter(any -> matcher.value().matches("[-\\w|]*"));
+                Optional.of(matcher.value())
+                        .filter(value -> LITERAL_ALTERNATIVES.matcher(value).matches())
+                        .map(value -> List.of(value.split("\\|", -1)));
             default -> Optional.empty();
         };
     }

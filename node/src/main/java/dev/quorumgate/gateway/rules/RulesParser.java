@@ -7,6 +7,7 @@ import dev.quorumgate.common.yaml.YamlMapping;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
+import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
@@ -14,6 +15,8 @@ import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.ScheduleSpec;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.LabelMatcher;
+import dev.quorumgate.state.select.PatternExpansion;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,12 +28,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Parses and validates the YAML rules document, which {@code docs/reference/rules.md} describes. */
 public final class RulesParser {
     private static final int BYTES_MAX = 64 << 10;
     private static final int ENTRIES_MAX = 200;
     private static final int REGEX_PROGRAM_SIZE_MAX = 5000;
+
+    /** Limits the patterns of all selectors and conditions to about 5 MB. See {@link #estimateSize}. */
+    private static final int PATTERNS_SIZE_MAX = 100_000;
+
+    private static final int UNICODE_CLASS_SIZE = 100;
     private static final int LIST_LENGTH_MAX = 20;
     private static final int ERRORS_MAX = 50;
 
@@ -91,6 +100,9 @@ public final class RulesParser {
      */
     static final Duration KEEP_PUSH_TIME_DEFAULT_MIN = Duration.ofDays(1);
 
+    private final ValidationErrors<SourcePosition> errors = new ValidationErrors<>();
+    private long patternsSize;
+
     private RulesParser() {}
 
     /** Converts line endings to LF, so that the rules text does not depend on the editor. */
@@ -102,9 +114,10 @@ public final class RulesParser {
         if (text.getBytes(StandardCharsets.UTF_8).length > BYTES_MAX) {
             throw new InvalidRulesException("1:1: the rules have more than " + BYTES_MAX + " bytes");
         }
-        ValidationErrors<SourcePosition> errors = new ValidationErrors<>();
-        Optional<Rules> rules =
-                YamlFile.parseRoot(text, SourcePosition.UNNAMED, RULES, errors).map(root -> parseDocument(text, root));
+        RulesParser parser = new RulesParser();
+        ValidationErrors<SourcePosition> errors = parser.errors;
+        Optional<Rules> rules = YamlFile.parseRoot(text, SourcePosition.UNNAMED, RULES, errors)
+                .map(root -> parser.parseDocument(text, root));
         if (!errors.isEmpty()) {
             throw new InvalidRulesException(errors.errors().stream()
                     .distinct()
@@ -116,22 +129,27 @@ public final class RulesParser {
                 () -> new InvalidRulesException("1:1: the file is empty; to remove all rules, write 'rules: []'"));
     }
 
-    private static Rules parseDocument(String text, YamlMapping root) {
+    private Rules parseDocument(String text, YamlMapping root) {
         root.validateKeys(List.of(RULES, ACCESS));
         Rules rules = new Rules(
                 text,
-                parseEntries(root, RULES, RulesParser::parseRule),
-                parseEntries(root, ACCESS, RulesParser::parseGrant));
+                parseEntries(root, RULES, RulesParser::parseRule, RulesParser::listSelectors),
+                parseEntries(root, ACCESS, RulesParser::parseGrant, grant -> Stream.of(grant.selector())));
         if (root.hasList(ACCESS) && root.readMappings(ACCESS).isEmpty()) {
             root.reject(ACCESS, "expected at least one user; to allow everything, remove the section and pass --yes");
         }
-        if (rules.programSize() > REGEX_PROGRAM_SIZE_MAX) {
+        if (rules.programSize() > REGEX_PROGRAM_SIZE_MAX || patternsSize > PATTERNS_SIZE_MAX) {
             root.reject(RULES, "the regular expressions are too large in total; use fewer or simpler ones");
         }
         return rules;
     }
 
-    private static <T> List<T> parseEntries(YamlMapping root, String key, Function<YamlMapping, T> parser) {
+    /** Parses a list of rules or grants. Stops early in an invalid document, to compile no further patterns. */
+    private <T> List<T> parseEntries(
+            YamlMapping root,
+            String key,
+            Function<YamlMapping, T> parser,
+            Function<T, Stream<GroupSelector>> selectorsOf) {
         List<YamlMapping> entries = root.readMappings(key);
         if (entries.size() > ENTRIES_MAX) {
             root.reject(
@@ -140,7 +158,35 @@ public final class RulesParser {
                             + (key.equals(RULES) ? "; jobs can also send their schedules in their pings" : ""));
             return List.of();
         }
-        return entries.stream().map(parser).toList();
+        List<T> parsed = new ArrayList<>();
+        for (YamlMapping entry : entries) {
+            if (patternsSize > PATTERNS_SIZE_MAX || errors.errors().size() >= ERRORS_MAX) {
+                break;
+            }
+            T value = parser.apply(entry);
+            parsed.add(value);
+            patternsSize += selectorsOf
+                    .apply(value)
+                    .flatMap(selector -> selector.matchers().stream())
+                    .mapToLong(RulesParser::estimateSize)
+                    .sum();
+        }
+        return parsed;
+    }
+
+    private static Stream<GroupSelector> listSelectors(Rule rule) {
+        return Stream.concat(
+                Stream.of(rule.selector()),
+                rule.failedWhen().orElse(List.of()).stream().map(FailureCondition::labels));
+    }
+
+    /** Returns the memory that a matcher's pattern takes, in units of about 50 bytes. */
+    private static long estimateSize(LabelMatcher matcher) {
+        return matcher.operator().hasPattern()
+                ? matcher.programSize()
+                        + matcher.value().length()
+                        + UNICODE_CLASS_SIZE * (long) PatternExpansion.countUnicodeClasses(matcher.value())
+                : 0;
     }
 
     private static Rule parseRule(YamlMapping entry) {
@@ -234,6 +280,7 @@ public final class RulesParser {
             entry.reject(key, "expected at most " + LIST_LENGTH_MAX + " " + itemNoun + ", got " + values.size());
         }
         return Optional.of(values.stream()
+                        .limit(LIST_LENGTH_MAX)
                         .flatMap(text -> parser.apply(text).stream())
                         .toList())
                 .filter(any -> entry.hasKey(key));

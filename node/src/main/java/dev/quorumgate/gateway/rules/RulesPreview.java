@@ -1,6 +1,5 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.gateway.query.GroupSize;
 import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -12,6 +11,7 @@ import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.Selection;
+import dev.quorumgate.state.select.SelectorIndex;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Group;
@@ -19,19 +19,19 @@ import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.EnumMap;
-import java.util.HashSet;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * The effects that a rules document would have on the stored groups if it were applied now.
  *
- * @param rules the group and series counts of each rule, in document order
+ * @param rules the group and series counts of each rule without expired groups, in document order
  * @param affected the sorted keys of the affected groups, by effect
  */
 public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>> affected) {
@@ -52,8 +52,27 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
         STOPS_ADDING
     }
 
-    /** The number of groups and series that a rule matches, excluding expired groups. */
+    /** The number of groups and series that a rule matches. */
     public record RuleUsage(Rule rule, long groups, long series) {
+        /** Returns the usage of each rule by the given groups, in document order. */
+        public static List<RuleUsage> count(Rules rules, List<Group> groups) {
+            List<Rule> list = rules.list();
+            SelectorIndex index = SelectorIndex.forAllMatches(
+                    list.stream().map(Rule::selector).toList());
+            long[] groupCounts = new long[list.size()];
+            long[] seriesCounts = new long[list.size()];
+            for (Group group : groups) {
+                BitSet matches = index.findMatches(group.key());
+                for (int i = matches.nextSetBit(0); i >= 0; i = matches.nextSetBit(i + 1)) {
+                    groupCounts[i]++;
+                    seriesCounts[i] += group.families().seriesCount();
+                }
+            }
+            return IntStream.range(0, list.size())
+                    .mapToObj(i -> new RuleUsage(list.get(i), groupCounts[i], seriesCounts[i]))
+                    .toList();
+        }
+
         boolean isAtLimit() {
             return groups >= rule.limits().groups() || series >= rule.limits().series();
         }
@@ -62,26 +81,22 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
     /**
      * Evaluates a rules document against the stored groups, without changing any state.
      *
-     * @throws SelectorTooExpensiveException if matching the document's patterns against the stored groups takes too
-     *     long
+     * @throws SelectorTooExpensiveException if matching the document's new patterns against the stored groups takes
+     *     too long
      */
     public static RulesPreview of(StateView view, Rules newRules, Instant now) throws SelectorTooExpensiveException {
-        List<RuleUsage> usages = new ArrayList<>();
-        Set<GroupingKey> keysAtLimit = new HashSet<>();
-        for (Rule rule : newRules.list()) {
-            List<Group> groups = findUnexpiredGroups(view, rule.selector());
-            RuleUsage usage = new RuleUsage(
-                    rule,
-                    groups.size(),
-                    groups.stream()
-                            .mapToLong(group -> GroupSize.of(group).series())
-                            .sum());
-            usages.add(usage);
-            if (usage.isAtLimit()) {
-                groups.forEach(group -> keysAtLimit.add(group.key()));
-            }
-        }
-        Set<GroupingKey> pushableKeys = findPushableKeys(view, newRules);
+        List<Group> allGroups = SearchQuery.ALL.findGroups(view);
+        checkNewSelectors(view, newRules, allGroups);
+        List<RuleUsage> usages = RuleUsage.count(
+                newRules, allGroups.stream().filter(group -> !group.isExpired()).toList());
+        SelectorIndex rulesAtLimit = SelectorIndex.forAllMatches(usages.stream()
+                .filter(RuleUsage::isAtLimit)
+                .map(usage -> usage.rule().selector())
+                .toList());
+        SelectorIndex pushGrants = SelectorIndex.forAllMatches(newRules.access().stream()
+                .filter(grant -> grant.allows(Permission.PUSH))
+                .map(Grant::selector)
+                .toList());
         ActiveRules activeRules = view.rules()
                 .withDocument(
                         newRules,
@@ -90,7 +105,6 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
                                 view.position().timeNanos()),
                         true);
         Rules oldRules = view.rules().document();
-        List<Group> allGroups = SearchQuery.ALL.findGroups(view);
         Map<Effect, List<GroupingKey>> affected = new EnumMap<>(Effect.class);
         for (Effect effect : Effect.values()) {
             Predicate<Group> applies = switch (effect) {
@@ -99,8 +113,9 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
                     group -> ExpiredSeriesFinder.find(group, activeRules).seriesCount() > 0;
                 case DENIED ->
                     group -> newRules.checkKeyLength(group.key()).isPresent()
-                            || !(newRules.access().isEmpty() || pushableKeys.contains(group.key()));
-                case AT_LIMIT -> group -> keysAtLimit.contains(group.key());
+                            || (!newRules.access().isEmpty()
+                                    && pushGrants.findMatches(group.key()).isEmpty());
+                case AT_LIMIT -> group -> !rulesAtLimit.findMatches(group.key()).isEmpty();
                 case STARTS_ADDING -> group -> isAggregated(newRules, group) && !isAggregated(oldRules, group);
                 case STOPS_ADDING -> group -> wouldLoseTotals(group, oldRules, newRules);
             };
@@ -115,16 +130,24 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
         return new RulesPreview(usages, affected);
     }
 
-    private static Set<GroupingKey> findPushableKeys(StateView view, Rules rules) throws SelectorTooExpensiveException {
-        Set<GroupingKey> keys = new HashSet<>();
-        for (Grant grant : rules.access()) {
-            List<Group> groups =
-                    findUnexpiredGroups(view, grant.selector()); // for every grant, to reject slow patterns
-            if (grant.allows(Permission.PUSH)) {
-                groups.forEach(group -> keys.add(group.key()));
+    /**
+     * Rejects slow patterns, except those that are in effect. The store may have outgrown one of them, and that must
+     * not block other changes, such as revoking a permission.
+     */
+    private static void checkNewSelectors(StateView view, Rules newRules, List<Group> groups)
+            throws SelectorTooExpensiveException {
+        IntSummaryStatistics keyBytes =
+                groups.stream().mapToInt(group -> group.key().encoded().length).summaryStatistics();
+        List<GroupSelector> inEffect = view.rules().document().selectors().toList();
+        for (GroupSelector selector : newRules.selectors().toList()) {
+            if (inEffect.stream().noneMatch(old -> addsOnlyEqualities(selector, old))) {
+                Selection.checkForRules(selector, view.byKey(), keyBytes);
             }
         }
-        return keys;
+    }
+
+    private static boolean addsOnlyEqualities(GroupSelector selector, GroupSelector old) {
+        return selector.matchers().containsAll(old.matchers()) && selector.programSize() == old.programSize();
     }
 
     private static boolean isAggregated(Rules rules, Group group) {
@@ -147,12 +170,5 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
             }
         }
         return false;
-    }
-
-    private static List<Group> findUnexpiredGroups(StateView view, GroupSelector selector)
-            throws SelectorTooExpensiveException {
-        return Selection.forCommand(selector).selectFrom(view.byKey()).stream()
-                .filter(group -> !group.isExpired())
-                .toList();
     }
 }

@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.rules;
 import dev.quorumgate.common.text.SpellingSuggestions;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.common.tree.Leaf;
+import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
@@ -14,7 +15,6 @@ import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.FamilyIndexEntry;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -74,22 +74,33 @@ final class UnknownLabels {
      * added before its job first pushes.
      */
     static List<String> findInGroups(List<String> labelNames, GroupSelector selector, StateView view) {
-        List<Group> groups = new ArrayList<>();
+        UnknownLabels search = new UnknownLabels(labelNames);
         try {
-            Selection selection = Selection.forCommand(selector);
-            groups.addAll(selection.selectFrom(view.byKey()));
-            groups.addAll(selection.selectFrom(view.history().tombstones().byKey()));
+            Selection selection = Selection.forRead(selector);
+            boolean hasGroups = search.recordLabels(view.byKey(), selector, selection);
+            hasGroups |= search.recordLabels(view.history().tombstones().byKey(), selector, selection);
+            return hasGroups ? search.formatFindings("no matching group has so far") : List.of();
         } catch (SelectorTooExpensiveException e) {
             return List.of(); // not worth more time for a warning
         }
-        UnknownLabels search = new UnknownLabels(labelNames);
-        for (int i = 0; i < groups.size() && !search.missingNames.isEmpty(); i++) {
-            groups.get(i).key().labelNames().forEach(search::recordLabel);
-            if (!groups.get(i).runs().processes().runs().isEmpty()) {
-                search.recordLabel(HOST);
+    }
+
+    /** Records the labels of the matching groups until none is missing, and returns whether it has seen a group. */
+    private boolean recordLabels(SortedTree<GroupingKey, Group> groups, GroupSelector selector, Selection selection)
+            throws SelectorTooExpensiveException {
+        boolean hasGroups = false;
+        for (Leaf<GroupingKey, Group> leaf : groups) {
+            for (int i = 0; i < leaf.size() && !missingNames.isEmpty(); i++) {
+                if (selector.mayMatch(leaf.key(i)) && selection.isSelected(leaf.key(i))) {
+                    hasGroups = true;
+                    leaf.key(i).labelNames().forEach(this::recordLabel);
+                    if (!leaf.value(i).runs().processes().runs().isEmpty()) {
+                        recordLabel(HOST);
+                    }
+                }
             }
         }
-        return groups.isEmpty() ? List.of() : search.formatFindings("no matching group has so far");
+        return hasGroups;
     }
 
     private void recordLabel(String name) {

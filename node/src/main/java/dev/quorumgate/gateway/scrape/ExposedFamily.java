@@ -73,11 +73,12 @@ record ExposedFamily(
         return OpenMetricsRules.supportsExemplars(name, type()) && !allBlocksMatch(block -> !block.hasExemplars());
     }
 
-    /** Returns the protobuf size of the family's unescaped metrics, in bytes. */
-    long protobufLength() {
-        long[] sum = {nodeFamily.map(family -> family.byteCount()).orElse(0L)};
-        forEachBlock(block -> sum[0] += block.protobufLength());
-        return sum[0];
+    /** Returns the protobuf size of the family's unescaped metrics. */
+    ProtobufLength protobufLength() {
+        ProtobufLength sum = new ProtobufLength();
+        nodeFamily.ifPresent(sum::add);
+        forEachBlock(block -> sum.add(block.protobufLength()));
+        return sum;
     }
 
     /** Visits the family's unescaped metrics: first the node's own, then each group's. */

@@ -5,17 +5,16 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.write.ExpositionFormat;
 import dev.quorumgate.metrics.write.TextDialect;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /** Writes the metric families of a scrape response in one exposition format. Single-use and not thread-safe. */
 interface FamilyWriter {
     /**
      * Writes the header of a metric family.
      *
-     * @param protobufLength computes the protobuf size of all the family's metrics
+     * @param protobufLength the size of the metrics that follow, in bytes; set only for delimited protobuf
      * @return a consumer that writes the family's metrics
      */
-    Consumer<MetricFamily> startFamily(ExposedFamily family, LongSupplier protobufLength);
+    Consumer<MetricFamily> startFamily(ExposedFamily family, long protobufLength);
 
     /** Writes the trailer of the current family, if the format has one. */
     void endFamily();

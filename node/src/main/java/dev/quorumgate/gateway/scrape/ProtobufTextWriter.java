@@ -5,7 +5,6 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.write.ProtobufTextEncoder;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /** Writes metric families in the human-readable protobuf text format. */
 final class ProtobufTextWriter implements FamilyWriter {
@@ -16,7 +15,7 @@ final class ProtobufTextWriter implements FamilyWriter {
     }
 
     @Override
-    public Consumer<MetricFamily> startFamily(ExposedFamily family, LongSupplier protobufLength) {
+    public Consumer<MetricFamily> startFamily(ExposedFamily family, long protobufLength) {
         MetricType type = family.type();
         encoder.appendHeader(family.name(), family.help(), family.unit(), type);
         return metrics -> encoder.appendMetrics(metrics, type);

@@ -5,15 +5,13 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.write.ProtobufEncoder;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /** Writes metric families in the delimited protobuf format, which prefixes each family with its length. */
 record ProtobufWriter(ByteBuilder out) implements FamilyWriter {
     @Override
-    public Consumer<MetricFamily> startFamily(ExposedFamily family, LongSupplier protobufLength) {
+    public Consumer<MetricFamily> startFamily(ExposedFamily family, long protobufLength) {
         MetricType type = family.type();
-        ProtobufEncoder.appendHeader(
-                out, family.name(), family.help(), family.unit(), type, protobufLength.getAsLong());
+        ProtobufEncoder.appendHeader(out, family.name(), family.help(), family.unit(), type, protobufLength);
         return metrics -> ProtobufEncoder.appendMetrics(out, metrics, type);
     }
 

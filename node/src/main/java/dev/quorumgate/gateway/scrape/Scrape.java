@@ -9,7 +9,9 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.Collection;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A single scrape response: the pushed families of a state view and the node's own families, merged by name. Not
@@ -77,14 +79,43 @@ public final class Scrape {
             writeEscapedFamily(family, writer);
             return;
         }
-        Consumer<MetricFamily> metricWriter = writer.startFamily(family, family::protobufLength);
-        if (family.isNameEscaped()) {
-            family.forEachSourceFamily(metricWriter); // cached lines have the unescaped name
-        } else {
-            family.nodeFamily().ifPresent(metricWriter);
-            family.forEachBlock(block -> output.sendBlock(block.cacheEntry(), () -> block.forEach(metricWriter)));
+        writeParts(family, writer, family::protobufLength, (part, metricWriter) -> {
+            if (family.isNameEscaped()) {
+                family.forEachSourceFamily(part.filter(metricWriter)); // cached lines have the unescaped name
+            } else {
+                family.nodeFamily().ifPresent(part.filter(metricWriter));
+                family.forEachBlock(block -> writeBlock(block, part, metricWriter, output));
+            }
+        });
+    }
+
+    /** Writes a block's series that belong to the part. Only a block that is written whole uses the cache. */
+    private static void writeBlock(
+            ScrapeBlock block, FamilyPart part, Consumer<MetricFamily> metricWriter, ScrapeOutput output) {
+        if (part == FamilyPart.WHOLE
+                || block.protobufLength().of(part) == block.protobufLength().of(FamilyPart.WHOLE)) {
+            output.sendBlock(block.cacheEntry(), () -> block.forEach(metricWriter));
+        } else if (block.protobufLength().of(part) > 0) {
+            block.forEach(part.filter(metricWriter));
         }
-        writer.endFamily();
+    }
+
+    /**
+     * Writes the header and the trailer of each part of a family, and calls {@code body} between them.
+     *
+     * @param measure computes the size of the family's metrics, which only delimited protobuf needs
+     */
+    private void writeParts(
+            ExposedFamily family,
+            FamilyWriter writer,
+            Supplier<ProtobufLength> measure,
+            BiConsumer<FamilyPart, Consumer<MetricFamily>> body) {
+        ProtobufLength length =
+                format.encoding() == ExpositionFormat.Encoding.PROTOBUF ? measure.get() : new ProtobufLength();
+        for (FamilyPart part : length.parts()) {
+            body.accept(part, writer.startFamily(family, length.of(part)));
+            writer.endFamily();
+        }
     }
 
     /**
@@ -95,12 +126,13 @@ public final class Scrape {
         FamilyEscaper escaper = new FamilyEscaper(family::forEachSourceFamily, format.escaping());
         familiesWithDroppedSeries += escaper.hasDroppedSeries() ? 1 : 0;
         if (escaper.hasSeries()) {
-            escaper.forEachEscaped(writer.startFamily(family, () -> {
-                long[] sum = {0};
-                escaper.forEachEscaped(series -> sum[0] += series.byteCount());
-                return sum[0];
-            }));
-            writer.endFamily();
+            Supplier<ProtobufLength> measure = () -> {
+                ProtobufLength sum = new ProtobufLength();
+                escaper.forEachEscaped(sum::add);
+                return sum;
+            };
+            writeParts(
+                    family, writer, measure, (part, metricWriter) -> escaper.forEachEscaped(part.filter(metricWriter)));
         }
     }
 }

@@ -84,14 +84,15 @@ final class ScrapeBlock {
         });
     }
 
-    /** Returns the protobuf size of this block's metrics, in bytes. */
-    long protobufLength() {
-        if (cacheEntry().protobufLength < 0) {
-            long[] sum = {0};
-            forEach(family -> sum[0] += family.byteCount());
-            cacheEntry().protobufLength = sum[0];
+    /** Returns the protobuf size of this block's metrics. */
+    ProtobufLength protobufLength() {
+        ProtobufLength result = cacheEntry().protobufLength;
+        if (result == null) {
+            result = new ProtobufLength();
+            forEach(result::add);
+            cacheEntry().protobufLength = result;
         }
-        return cacheEntry().protobufLength;
+        return result;
     }
 
     /** Returns whether any label name is outside Prometheus's legacy character set, and so may need escaping. */

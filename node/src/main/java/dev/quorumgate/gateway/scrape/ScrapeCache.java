@@ -154,7 +154,7 @@ public final class ScrapeCache {
         volatile @Nullable Boolean hasNonLegacyLabels;
         volatile @Nullable Boolean isAllowedInOpenMetrics;
         volatile @Nullable Boolean hasExemplars;
-        volatile long protobufLength = -1;
+        volatile @Nullable ProtobufLength protobufLength;
 
         private final long fingerprint;
         private final List<CachedChunks> variants = new ArrayList<>(1);

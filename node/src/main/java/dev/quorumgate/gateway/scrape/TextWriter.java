@@ -5,12 +5,11 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.write.TextDialect;
 import dev.quorumgate.metrics.write.TextEncoder;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 
 /** Writes metric families in the Prometheus text format or in OpenMetrics. */
 record TextWriter(ByteBuilder out, TextDialect dialect) implements FamilyWriter {
     @Override
-    public Consumer<MetricFamily> startFamily(ExposedFamily family, LongSupplier protobufLength) {
+    public Consumer<MetricFamily> startFamily(ExposedFamily family, long protobufLength) {
         dialect.appendHeader(out, family.name(), family.help(), family.unit(), family.type());
         return new TextEncoder(out, family.name(), dialect)::append;
     }

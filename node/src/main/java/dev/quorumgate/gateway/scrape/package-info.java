@@ -29,7 +29,8 @@
  * <p><b>zstd</b> works the same way, with frames. gzip is the fallback if the native zstd library cannot be loaded.
  *
  * <p><b>Protobuf</b> families are length-prefixed, so the block lengths are summed first. Stored metrics are encoded
- * {@code Metric} messages and are copied verbatim, which preserves even unknown fields.
+ * {@code Metric} messages and are copied verbatim, which preserves even unknown fields. Classic and native histograms
+ * of one name get separate messages ({@code FamilyPart}).
  *
  * <p><b>Order.</b> Families are sorted by name (code points), and series by grouping key and then in pushed order. If
  * some groups are untyped, series are grouped by type. The node's own families are merged in. All nodes return

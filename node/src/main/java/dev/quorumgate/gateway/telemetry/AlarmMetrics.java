@@ -23,7 +23,7 @@ final class AlarmMetrics {
                 .name("quorumgate_alarm")
                 .help(
                         "1 while this node has raised an alarm, about itself or another member: no_space, no_memory, corrupt,"
-                                + " diverged, clock_skew, slow_disk, bad_config, no_leader, two_leaders or impaired. 'quorumgate alarm list' says what to do.")
+                                + " diverged, clock_skew, slow_disk, bad_config, no_leader, two_leaders, impaired or senders_full. 'quorumgate alarm list' says what to do.")
                 .labelNames("kind", "member")
                 .callback(callback ->
                         alarms.get().forEach(alarm -> callback.call(1, toLabelValue(alarm.kind()), alarm.member())))

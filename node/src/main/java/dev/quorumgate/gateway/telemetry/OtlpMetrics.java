@@ -46,7 +46,7 @@ final class OtlpMetrics {
                 () -> senders.get().bytes());
         registerGauge(
                 "sender_memory_max_bytes",
-                "Size above which the oldest OTLP sender entries are evicted: --otlp.sender-memory, or less if a member lacks the memory.",
+                "Size up to which the table of OTLP senders can grow, including the heap that it may borrow from the groups.",
                 bytesMax);
     }
 

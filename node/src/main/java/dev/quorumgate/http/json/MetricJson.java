@@ -54,8 +54,7 @@ final class MetricJson {
 
     private static void writeSeries(JsonGenerator json, MetricType type, List<Label> labels, MetricCursor metric) {
         switch (type) {
-            case COUNTER, GAUGE, UNTYPED ->
-                writeScalar(json, labels, StoredMetric.scalarValue(type, StoredMetric.decode(metric)));
+            case COUNTER, GAUGE, UNTYPED -> writeScalar(json, labels, StoredMetric.scalarValue(type, metric));
             case SUMMARY -> writeSummary(json, labels, new StoredDistribution(type, metric));
             case HISTOGRAM, GAUGE_HISTOGRAM -> writeHistogram(json, labels, new StoredDistribution(type, metric));
         }

@@ -75,10 +75,8 @@ final class ListPages {
     void sendJobsPage(Context ctx, PageLayout layout, PageData data)
             throws IOException, InvalidParameterException, SelectorTooExpensiveException {
         JobQuery query = JobQuery.of(parseParameters(ctx, "state", "sort", "order", "offset"));
-        JobList matchingJobs = JobList.of(
-                data.evaluator(),
-                JobSearch.buildNameFilter(SearchQuery.of(readSearchParameter(ctx)), data.evaluator()),
-                query.order());
+        JobList matchingJobs =
+                JobSearch.findJobs(SearchQuery.of(readSearchParameter(ctx)), data.evaluator(), query.order());
         JobsPage page = JobsPage.of(matchingJobs, readSearchParameter(ctx), query, data);
         if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(page))) {
             PageResponse.send(ctx, 200, PageRenderer.renderJobs(layout, page, web.telemetryPath()));

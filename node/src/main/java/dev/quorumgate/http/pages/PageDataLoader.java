@@ -100,13 +100,15 @@ public final class PageDataLoader {
      * Loads the member reports and a state view, which is stale if a linearizable read fails or times out. The returned
      * supplier filters both by the client's permissions. Filtering is expensive, so it is deferred until the request
      * has a rendering permit.
+     *
+     * @param job the only job that the page shows, or an empty string
      */
-    CompletableFuture<Supplier<LoadedData>> load(Context ctx) {
+    CompletableFuture<Supplier<LoadedData>> load(Context ctx, String job) {
         return readStateView(ctx).thenCombine(cluster.pollMembers().get(), (read, members) -> () -> {
             // While the permissions are unknown, a page shows only its notices.
             Permissions permissions = read.permissions.orElse(Permissions.NONE);
             AccessControl.rejectIfDenied(read.permissions.flatMap(known -> known.checkForAnyGroup(Permission.SCRAPE)));
-            StateView stateView = read.stateView.filterByPermission(permissions, Permission.SCRAPE);
+            StateView stateView = read.stateView.filterByPermission(permissions, Permission.SCRAPE, job);
             return new LoadedData(
                     PageData.of(
                             stateView,

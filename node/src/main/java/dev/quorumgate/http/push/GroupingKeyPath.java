@@ -45,6 +45,9 @@ public final class GroupingKeyPath {
     private static final String NAME_ADVICE =
             "\nlabel names consist of letters, digits and underscores, and must not start with a digit or __; other names that do not start with __ need --push.enable-utf8-names";
 
+    /** More pairs are rejected before the path is split. It exceeds the label limit, because names may be repeated. */
+    private static final int PAIRS_MAX = 2 * GroupingKey.LABELS_MAX;
+
     private final String jobComponent;
     private final boolean isJobBase64;
     /** The path components after the job name: alternating label names and values. */
@@ -79,9 +82,9 @@ public final class GroupingKeyPath {
         // An encoded slash belongs to its value, unless the client has encoded the whole path.
         boolean hasLiteralSlashes =
                 path.decoded().startsWith(base + JOB_PATH) || path.decoded().startsWith(base + BASE64_JOB_PATH);
-        List<String> components = (hasLiteralSlashes ? path : path.withEncodedSlashesAsSeparators())
-                .withoutPrefix(base)
-                .components();
+        RequestPath keyPath = (hasLiteralSlashes ? path : path.withEncodedSlashesAsSeparators()).withoutPrefix(base);
+        checkPairCount(keyPath);
+        List<String> components = keyPath.components();
         List<String> pairs = components.subList(2, components.size());
         // Ignore a trailing slash, which scripts produce from a base URL that ends in a slash.
         boolean endsInSlash =
@@ -91,6 +94,21 @@ public final class GroupingKeyPath {
                 components.get(0).endsWith(BASE64_SUFFIX),
                 endsInSlash ? pairs.subList(0, pairs.size() - 1) : pairs,
                 nameRules);
+    }
+
+    /** Rejects a path with far too many labels, whose components would take up to 50 times its size. */
+    static void checkPairCount(RequestPath path) {
+        int pairCount = CharMatcher.is('/').countIn(path.decoded()) / 2;
+        if (pairCount > PAIRS_MAX) {
+            throw tooManyLabelsError(pairCount);
+        }
+    }
+
+    private static RequestException tooManyLabelsError(int count) {
+        return new RequestException(
+                RefusalReason.MALFORMED,
+                "too many grouping labels: " + count + ", the limit is " + GroupingKey.LABELS_MAX
+                        + "\nput labels whose value differs between series on the metrics instead");
     }
 
     /** Adds the readable labels of a path to its rejection, so that the job's owners find it among the refused pushes. */
@@ -134,10 +152,7 @@ public final class GroupingKeyPath {
         }
         labels.put(GroupingKey.JOB, job); // overrides any pair named job
         if (labels.size() > GroupingKey.LABELS_MAX) {
-            throw new RequestException(
-                    RefusalReason.MALFORMED,
-                    "too many grouping labels: " + labels.size() + ", the limit is " + GroupingKey.LABELS_MAX
-                            + "\nput labels whose value differs between series on the metrics instead");
+            throw tooManyLabelsError(labels.size());
         }
         List<Label> decoded = new ArrayList<>(labels.size());
         for (Map.Entry<String, String> label : labels.entrySet()) {

@@ -46,6 +46,7 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
      * @throws RequestException if the path names no job, or has an invalid label
      */
     static PingPath parse(RequestPath path, String userAgent, NameRules nameRules) {
+        GroupingKeyPath.checkPairCount(path);
         List<String> segments = toJobForm(path);
         Optional<PingResult> result = removeResult(segments, userAgent);
         return new PingPath(parseKey(segments, nameRules), result);

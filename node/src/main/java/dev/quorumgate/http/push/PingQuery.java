@@ -1,5 +1,6 @@
 package dev.quorumgate.http.push;
 
+import com.google.common.base.Splitter;
 import dev.quorumgate.http.server.QueryString;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The parameters and the result in a ping's query string. Some clients append their suffix and their own query to a URL
@@ -77,12 +77,13 @@ record PingQuery(Map<String, List<String>> parameters, PingResult result) {
     }
 
     private static Map<String, List<String>> split(String query) {
-        return QueryString.parse(Stream.of(
-                        BORGMATIC_QUERY_START.matcher(query).replaceFirst("&").split("&", -1))
-                .map(parameter -> QUERY_FREE_PARAMETER.matcher(parameter).lookingAt()
-                        ? QUERY_START.matcher(parameter).replaceFirst("&")
-                        : parameter)
-                .collect(Collectors.joining("&")));
+        return QueryString.parse(
+                QueryString.split(BORGMATIC_QUERY_START.matcher(query).replaceFirst("&")).stream()
+                        .map(parameter ->
+                                QUERY_FREE_PARAMETER.matcher(parameter).lookingAt()
+                                        ? QUERY_START.matcher(parameter).replaceFirst("&")
+                                        : parameter)
+                        .collect(Collectors.joining("&")));
     }
 
     /** A number in a status parameter may be the client's own data. */
@@ -116,7 +117,8 @@ record PingQuery(Map<String, List<String>> parameters, PingResult result) {
      * a second query, and its slash is not encoded.
      */
     private static Optional<PingResult> findPossibleFailure(String query) {
-        return Stream.of(query.split("\\?", -1))
+        return Splitter.on('?')
+                .splitToStream(query)
                 .map(part -> part.substring(part.lastIndexOf('&') + 1))
                 .filter(last -> last.contains("/") && !MESSAGE.matcher(last).lookingAt())
                 .filter(last -> PingResult.looksLikeFailure(

@@ -68,7 +68,7 @@ public final class GroupRoutesV2 {
     public void serveGroup(Context ctx) throws InvalidParameterException {
         boolean includeValues = QueryParameters.of(ctx, "metrics").booleanValue("metrics");
         GroupingKey key = GroupingKeyPath.parse(Requests.path(ctx), BASE, nameRules);
-        ctx.future(() -> reads.respond(ctx, (view, out) -> {
+        ctx.future(() -> reads.respondForJob(ctx, key.job(), (view, out) -> {
             Permissions permissions = Requests.permissions(ctx, view);
             AccessControl.rejectIfDenied(permissions.checkForGroup(Permission.SCRAPE, key));
             Optional<Group> group = key.lookupCandidates().stream()

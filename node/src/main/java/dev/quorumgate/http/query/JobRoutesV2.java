@@ -50,7 +50,7 @@ public final class JobRoutesV2 {
         JobQuery query = JobQuery.of(QueryParameters.of(ctx, JobQuery.parameterNames()));
         ctx.future(() -> memberReports
                 .get()
-                .thenCompose(members -> reads.respond(ctx, (view, out) -> {
+                .thenCompose(members -> reads.respondForJob(ctx, query.job(), (view, out) -> {
                     JobEvaluator evaluator = new JobEvaluator(view, Requests.permissions(ctx, view), Instant.now());
                     JobList jobs = query.findJobs(evaluator);
                     JsonResponse.stream(ctx, JobsV2.buildJobList(view, members, query, evaluator, jobs), out);

@@ -1,6 +1,7 @@
 package dev.quorumgate.http.scrape;
 
 import dev.quorumgate.gateway.scrape.Compression;
+import dev.quorumgate.metrics.write.ExpositionFormat;
 import java.util.List;
 import java.util.Locale;
 import org.eclipse.jetty.http.QuotedQualityCSV;
@@ -24,6 +25,9 @@ public final class AcceptEncoding {
      * @param header the {@code Accept-Encoding} value, or an empty string if the header is absent
      */
     public static Compression negotiate(String header) {
+        if (header.length() > ExpositionFormat.HEADER_LENGTH_MAX) {
+            return Compression.IDENTITY;
+        }
         QuotedQualityCSV accepted = new QuotedQualityCSV(ENCODINGS);
         try {
             accepted.addValue(header.toLowerCase(Locale.ROOT));

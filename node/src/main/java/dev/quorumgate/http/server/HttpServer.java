@@ -4,6 +4,7 @@ import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.server.jetty.GracefulConnector;
 import dev.quorumgate.http.server.jetty.HeaderLimitingConnectionFactory;
+import dev.quorumgate.http.server.jetty.Http2HeaderLimit;
 import dev.quorumgate.http.server.jetty.KeepAliveLimit;
 import dev.quorumgate.http.server.jetty.SocketActivationConnector;
 import dev.quorumgate.http.webconfig.WebConfigFile;
@@ -61,6 +62,7 @@ public final class HttpServer implements Closeable {
     private final Javalin javalin;
     private final List<ServerConnector> connectors = new ArrayList<>();
     private final Optional<TlsServer> tls;
+    private final GracefulHandler activeRequests = new GracefulHandler();
 
     /** The number of connections to the gRPC port, which shares this server's heap budget for connections. */
     private final AtomicInteger grpcConnections = new AtomicInteger();
@@ -256,6 +258,10 @@ public final class HttpServer implements Closeable {
                 * limits.connections().bytesPerConnection();
     }
 
+    public boolean isServingRequests() {
+        return activeRequests.getCurrentRequestCount() > 0;
+    }
+
     /** Returns the number of open HTTP connections, including idle ones. */
     public int connectionCount() {
         int count = 0;
@@ -309,8 +315,9 @@ public final class HttpServer implements Closeable {
         server.setRequestLog(new AccessLog());
         server.setStopTimeout(GracefulConnector.STOP_TIMEOUT.toMillis());
         server.insertHandler(new RequestNormalizer(routePrefix));
+        server.insertHandler(new Http2HeaderLimit(limits.headers()));
         server.insertHandler(new KeepAliveLimit(this::canKeepAlive));
-        server.insertHandler(new GracefulHandler());
+        server.insertHandler(activeRequests);
         server.addBean(new NetworkConnectionLimit(limits.connections().max(), server));
         server.setErrorHandler((request, response, callback) -> {
             PlainTextErrorHandler.write(request, response, callback);

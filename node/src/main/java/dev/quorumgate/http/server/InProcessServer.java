@@ -7,9 +7,11 @@ import dev.quorumgate.http.webconfig.WebConfigFile;
 import io.javalin.Javalin;
 import io.javalin.config.JavalinConfig;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.eclipse.jetty.server.LocalConnector;
+import org.eclipse.jetty.server.LocalConnector.LocalEndPoint;
 import org.eclipse.jetty.server.Server;
 
 /** A web server with no listening port and no access log. Only the current process can send it requests. */
@@ -41,9 +43,15 @@ public final class InProcessServer implements AutoCloseable {
         connector = (LocalConnector) server.getConnectors()[0];
     }
 
-    /** Sends a request over a new connection, and waits for the response. */
-    public void send(String request) throws Exception {
-        connector.getResponse(request);
+    /** Sends each request over a new connection, all at once, and waits for the responses. */
+    public void send(List<String> requests) throws Exception {
+        List<LocalEndPoint> connections =
+                requests.stream().map(connector::executeRequest).toList();
+        for (LocalEndPoint connection : connections) {
+            try (connection) {
+                connection.getResponse();
+            }
+        }
     }
 
     @Override

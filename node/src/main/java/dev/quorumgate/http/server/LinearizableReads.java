@@ -7,6 +7,7 @@ import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.StateView;
 import io.javalin.http.Context;
 import java.io.IOException;
@@ -37,11 +38,16 @@ public final class LinearizableReads {
 
     /** Responds from a state view that contains only the groups that the client may scrape. */
     public CompletableFuture<Void> respond(Context ctx, Responder responder) {
-        return respondUnfiltered(
-                ctx,
-                (view, out) -> responder.writeResponse(
-                        AccessControl.filterByPermission(Requests.permissions(ctx, view), view, Permission.SCRAPE),
-                        out));
+        return respondForJob(ctx, "", responder);
+    }
+
+    /** Like {@link #respond}, but unless the job name is empty, the view may lack all other jobs. */
+    public CompletableFuture<Void> respondForJob(Context ctx, String job, Responder responder) {
+        return respondUnfiltered(ctx, (view, out) -> {
+            Permissions permissions = Requests.permissions(ctx, view);
+            AccessControl.rejectIfDenied(permissions.checkForAnyGroup(Permission.SCRAPE));
+            responder.writeResponse(view.filterByPermission(permissions, Permission.SCRAPE, job), out);
+        });
     }
 
     /**

@@ -1,5 +1,8 @@
 package dev.quorumgate.http.server;
 
+import com.google.common.base.Splitter;
+import dev.quorumgate.gateway.request.RefusalReason;
+import dev.quorumgate.gateway.request.RequestException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -9,7 +12,24 @@ import java.util.TreeMap;
 
 /** Parses a URL query string such as {@code a=1&b=2}. */
 public final class QueryString {
+    /** Limits the memory for a parsed query, because a parameter of four bytes takes 170. */
+    private static final int PARAMETERS_MAX = 10_000;
+
     private QueryString() {}
+
+    /**
+     * Splits a query string into its undecoded parameters.
+     *
+     * @throws RequestException if there are too many
+     */
+    public static List<String> split(String query) {
+        String[] parameters = query.split("&", PARAMETERS_MAX + 1);
+        if (parameters.length > PARAMETERS_MAX) {
+            throw new RequestException(
+                    RefusalReason.MALFORMED, "the query has more than " + PARAMETERS_MAX + " parameters");
+        }
+        return List.of(parameters);
+    }
 
     /**
      * Returns all values of a query parameter, in order, leaving malformed escapes undecoded. Jetty's parser is
@@ -19,7 +39,7 @@ public final class QueryString {
      */
     public static List<String> parseValues(String query, String name) {
         List<String> values = new ArrayList<>();
-        for (String parameter : query.split("&", -1)) {
+        for (String parameter : Splitter.on('&').split(query)) {
             int equalsIndex = parameter.indexOf('=');
             if (decodeLeniently(equalsIndex < 0 ? parameter : parameter.substring(0, equalsIndex))
                     .equals(name)) {
@@ -32,7 +52,7 @@ public final class QueryString {
     /** Returns all query parameters by name, each with its values in order. */
     public static SortedMap<String, List<String>> parse(String query) {
         SortedMap<String, List<String>> parameters = new TreeMap<>();
-        for (String parameter : query.split("&", -1)) {
+        for (String parameter : split(query)) {
             int equalsIndex = parameter.indexOf('=');
             if (!parameter.isEmpty()) {
                 parameters

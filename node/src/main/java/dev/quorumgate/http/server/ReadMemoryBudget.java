@@ -1,6 +1,7 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.cluster.model.HeapBudgets;
+import dev.quorumgate.gateway.jobs.cache.JobCache;
 import dev.quorumgate.gateway.scrape.ScrapeCache;
 import dev.quorumgate.state.view.RetainedSizeEstimator;
 import dev.quorumgate.state.view.StateView;
@@ -20,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits the memory that reads use in addition to the current state: the scrape cache, and replaced groups that
- * in-flight responses retain through their state views. Both are released when the heap is nearly full. Thread-safe.
+ * Limits the memory that reads use in addition to the current state: the scrape and job caches, and replaced groups
+ * that in-flight responses retain through their state views. All are released when the heap is nearly full. Thread-safe.
  */
 public final class ReadMemoryBudget {
     private static final Logger logger = LoggerFactory.getLogger(ReadMemoryBudget.class);
@@ -62,6 +63,12 @@ public final class ReadMemoryBudget {
         return cache;
     }
 
+    /** Lets the caches grow by at most the given number of bytes in total. */
+    public void limitCacheGrowth(long headroomBytes) {
+        cache.limitGrowth(headroomBytes - headroomBytes / 4);
+        JobCache.SHARED.limitGrowth(headroomBytes / 4);
+    }
+
     /**
      * Sends a response, and tracks the state view that the response retains until it completes.
      *
@@ -80,7 +87,7 @@ public final class ReadMemoryBudget {
     }
 
     /**
-     * Clears the scrape cache, and releases the oldest state views until the remaining views fit their budget.
+     * Clears the caches, and releases the oldest state views until the remaining views fit their budget.
      *
      * @param otherViews the views retained by readers other than responses
      * @return a supplier of the estimated memory that readers retained at the latest full GC. A released view counts
@@ -88,6 +95,7 @@ public final class ReadMemoryBudget {
      */
     public LongSupplier releaseMemory(StateView latest, List<RetainedView> otherViews) {
         cache.clearAndSuspend();
+        JobCache.SHARED.clearAndSuspend();
         List<RetainedView> newestFirst = Stream.concat(responses.keySet().stream(), otherViews.stream())
                 .sorted(Comparator.comparingLong(each -> -each.view.position().appliedIndex()))
                 .toList();

@@ -9,11 +9,16 @@ import org.jspecify.annotations.Nullable;
 public final class DistinctBounds {
     private static final double[] NONE = {};
 
+    private final ParserMemory memory;
     private double[] bounds = NONE;
     private int size;
 
     /** The bounds as a set, or null as long as they arrive in the expected ascending order. */
     private @Nullable Set<Double> seen;
+
+    public DistinctBounds(ParserMemory memory) {
+        this.memory = memory;
+    }
 
     /** Adds a bound, or returns false if it is a duplicate. */
     public boolean add(double bound) {
@@ -22,10 +27,10 @@ public final class DistinctBounds {
         if (seen == null && size > 0 && !(canonical > bounds[size - 1])) {
             seen = new HashSet<>();
             for (int i = 0; i < size; i++) {
-                seen.add(bounds[i]);
+                addToSet(seen, bounds[i]);
             }
         }
-        if (seen != null && !seen.add(canonical)) {
+        if (seen != null && !addToSet(seen, canonical)) {
             return false;
         }
         if (size == bounds.length) {
@@ -33,6 +38,11 @@ public final class DistinctBounds {
         }
         bounds[size++] = canonical;
         return true;
+    }
+
+    private boolean addToSet(Set<Double> set, double bound) {
+        memory.chargeElement();
+        return set.add(bound);
     }
 
     public int size() {

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Accounts for the memory used to parse one push body. A small body is charged its worst case in advance. The worst
  * case of a large body would never fit, so a large body is charged per line and label, and its labels are interned.
- * Single-use.
+ * Series and families that are too short to pay for their objects are charged the difference. Single-use.
  */
 public final class ParserMemory {
-    /** The near worst-case parser memory per body byte, reached by a body that consists only of short samples. */
+    /** The near worst-case parser memory per body byte, reached by samples of about 16 bytes. */
     public static final int WORST_BYTES_PER_BYTE = 24;
 
     /**
@@ -21,7 +21,7 @@ public final class ParserMemory {
      */
     public static final int LEAST_BYTES_PER_BYTE = 3;
 
-    /** An instance that charges nothing, for a body that was charged in advance or needs no limit. */
+    /** An instance that charges nothing, for a body that needs no limit. */
     public static final ParserMemory UNCOUNTED = new ParserMemory(bytes -> {}, 0, null);
 
     private static final int SMALL_BODY_BYTES = 1 << 20;
@@ -35,11 +35,26 @@ public final class ParserMemory {
     /** The memory for a label, its two strings and its entry in {@link #labels}, excluding the characters. */
     private static final int LABEL_BYTES = 170;
 
+    /** The memory for the shortest family with one series, until its command is built. */
+    private static final int FAMILY_BYTES = 400;
+
+    /** The memory for a series without labels, until its command is built. */
+    private static final int SERIES_BYTES = 200;
+
+    /** The memory for another use of an interned label, or for a bucket that is out of order. */
+    private static final int ELEMENT_BYTES = 64;
+
+    /** The number of such elements that {@link #ITEM_BYTES} covers. */
+    private static final int ELEMENTS_PER_ITEM = 16;
+
     private final LongConsumer reserveMemory;
     private final @Nullable Map<LabelKey, Label> labels;
 
     /** The number of bytes that may still be charged before the worst case is reached. */
     private long bytesLeft;
+
+    /** The number of elements in the current line or message. */
+    private int elements;
 
     /** The key of an interned label. It is comparable, so that lookups stay fast when hash codes collide. */
     private record LabelKey(String name, String value) implements Comparable<LabelKey> {
@@ -65,7 +80,7 @@ public final class ParserMemory {
         long worstCaseBytes = (long) (WORST_BYTES_PER_BYTE - 1) * length; // the body itself is counted already
         if (length <= SMALL_BODY_BYTES) {
             reserveMemory.accept(worstCaseBytes);
-            return UNCOUNTED;
+            return new ParserMemory(reserveMemory, 0, null);
         }
         ParserMemory memory = new ParserMemory(reserveMemory, worstCaseBytes, new HashMap<>());
         memory.charge((LEAST_BYTES_PER_BYTE - 1L) * length);
@@ -74,7 +89,35 @@ public final class ParserMemory {
 
     /** Charges the memory for one text line or protobuf message. */
     public void chargeLineOrMessage() {
-        charge(ITEM_BYTES);
+        if (bytesLeft > 0) {
+            elements = 0;
+            charge(ITEM_BYTES);
+        }
+    }
+
+    /** Charges the memory for a small part of the current line or message, of which there may be millions. */
+    public void chargeElement() {
+        if (bytesLeft > 0 && ++elements > ELEMENTS_PER_ITEM) {
+            charge(ELEMENT_BYTES);
+        }
+    }
+
+    /** Charges the excess memory of a family, given the length of its message or its first sample line. */
+    public void chargeFamily(int length) {
+        chargeExcess(FAMILY_BYTES, length, reserveMemory);
+    }
+
+    /** Charges the excess memory of a series, given the length of its message or sample line. */
+    public void chargeSeries(int length) {
+        chargeExcess(SERIES_BYTES, length, reserveMemory);
+    }
+
+    /** Charges the part of {@code bytes} that exceeds the usual worst case for input of the given length. */
+    public static void chargeExcess(long bytes, int length, LongConsumer reserveMemory) {
+        long excess = bytes - (long) WORST_BYTES_PER_BYTE * length;
+        if (excess > 0) {
+            reserveMemory.accept(excess);
+        }
     }
 
     /**
@@ -84,6 +127,9 @@ public final class ParserMemory {
     public Label internLabel(String name, String value) {
         if (labels == null) {
             return new Label(name, value);
+        }
+        if (name.length() + value.length() < ELEMENT_BYTES / (LEAST_BYTES_PER_BYTE + 1)) {
+            chargeElement(); // a longer label has paid with its length
         }
         return labels.computeIfAbsent(new LabelKey(name, value), key -> {
             charge(LABEL_BYTES + 2L * (name.length() + value.length()));

@@ -6,8 +6,11 @@ import java.util.List;
 /**
  * A metric from an OTLP export, translated to its Prometheus name and values. Several data points can have the same
  * labels.
+ *
+ * @param isUpDownCounter true if the points are the current values of a sum that can fall
  */
-public record ExportedFamily(FamilyMetadata metadata, Temporality temporality, List<Point> points) {
+public record ExportedFamily(
+        FamilyMetadata metadata, Temporality temporality, boolean isUpDownCounter, List<Point> points) {
     /** How a data point's value relates to earlier values of its series. */
     public enum Temporality {
         /** A current value, like a gauge, which replaces the stored value. */

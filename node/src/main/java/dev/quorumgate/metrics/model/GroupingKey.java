@@ -34,11 +34,13 @@ public final class GroupingKey implements Comparable<GroupingKey> {
     private static final byte END = 1;
     private static final byte ESCAPED_NUL = (byte) 0xFF;
 
+    private final String job;
     private final List<Label> labels;
     private final byte[] encoded;
     private final long hash;
 
-    private GroupingKey(List<Label> labels, byte[] encoded) {
+    private GroupingKey(String job, List<Label> labels, byte[] encoded) {
+        this.job = job;
         this.labels = labels;
         this.encoded = encoded;
         this.hash = Hash64.of(encoded);
@@ -65,7 +67,7 @@ public final class GroupingKey implements Comparable<GroupingKey> {
         if (job == null || job.isEmpty()) {
             throw new IllegalArgumentException("a grouping key needs a job: " + Label.format(sorted));
         }
-        return new GroupingKey(List.copyOf(sorted), encode(job, sorted));
+        return new GroupingKey(job, List.copyOf(sorted), encode(job, sorted));
     }
 
     /** Returns the key for a map from label names to values; see {@link #of(Collection)}. */
@@ -111,12 +113,7 @@ public final class GroupingKey implements Comparable<GroupingKey> {
     }
 
     public String job() {
-        for (Label label : labels) {
-            if (label.name().equals(JOB)) {
-                return label.value();
-            }
-        }
-        throw new IllegalStateException("a key without a job: " + this);
+        return job;
     }
 
     /** Returns the sorted label names, including {@code job}. */

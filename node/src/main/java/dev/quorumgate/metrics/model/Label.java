@@ -58,6 +58,11 @@ public record Label(String name, String value) {
     }
 
     /** Hashes a metric name and its labels. The result is part of the log format. */
+    public static long seriesId(String name, List<Label> labels) {
+        return Hash64.mix(hashSeries("", labels), Hash64.of(name));
+    }
+
+    /** The series hash of older log formats, in which a metric name cancels an equal first label name. Must not change. */
     public static long hashSeries(String name, List<Label> labels) {
         long hash = Hash64.of(name);
         for (Label label : labels) {

@@ -23,20 +23,20 @@ public record Warning(Kind kind, String subject) {
         FORKED(
                 "a forked process has inherited this value, so it counts from the last one of its parent; create the MeterProvider after the fork, or flush before it and send deltas"),
         FELL(
-                "the cumulative value has fallen, so counts may be missing. If the counter resets within its process, send a new start time or deltas, or name it in the rule key levels. If processes share an id, as after a fork, create the MeterProvider in each of them"),
+                "the cumulative value has fallen, which counts as a reset unless the fall is slight. If processes share an id, as after a fork, the total is inexact: create the MeterProvider in each of them"),
         UNKNOWN_START(
                 "the start of this value is unknown, so only its further gains count; send a startTimeUnixNano before the timeUnixNano"),
         FORGOTTEN(
-                "the cluster had no room to remember this process, so its gains since the previous export are lost; raise --otlp.sender-memory, or send deltas"),
+                "the cluster had no room to remember this process, so its gains since the previous export are lost; give the nodes more memory, or send deltas"),
         OTHER_BUCKETS(
                 "the total has buckets that this sender lacks, so its quantiles are estimates; that ends an hour after all senders have the same buckets"),
         NO_BUCKETS(
                 "another group has this name as a summary, so only _count and _sum are kept; rename the metric, or turn the percentiles off there and delete that summary"),
         NO_SUM("a sum is missing or not finite, so _sum lacks these observations; record only finite numbers"),
         SAME_SERIES(
-                "several points become one series, which has only one value; give the instruments different names or attributes, and to add them up without an attribute, use the rule key drop_labels instead of deleting it in the Collector"),
+                "several points become one series, which has only one value; give the instruments different names or attributes"),
         LEVEL_FELL(
-                "this metric is a level, and it has fallen; if several hosts send it, add host.name to resource_labels, and to add it up, set the rule key levels without it"),
+                "this metric keeps its last value, which has fallen; if several hosts send it, give each the resource attribute host.name, and unless it is a host metric, add host.name to resource_labels or remove the metric from the rule key levels"),
         TOO_MANY_LEVELS(
                 "too many processes have a level, so the sum lacks the oldest ones; split the job with resource_labels"),
         INVALID("correct the program"),

@@ -40,6 +40,9 @@ public final class PushBody {
     private static final String USUAL_PROTOBUF =
             PROTOBUF + "; proto=io.prometheus.client.MetricFamily; encoding=delimited";
 
+    /** A longer type is not parsed, because its parameters would take up to 40 times their size. */
+    private static final int CONTENT_TYPE_LENGTH_MAX = 4096;
+
     private static final String OPENMETRICS = "application/openmetrics-text";
     private static final String UTF8_HINT = "save it as UTF-8, for example with Out-File -Encoding utf8 in PowerShell";
 
@@ -179,6 +182,9 @@ public final class PushBody {
 
     /** As in the Pushgateway, a trailing semicolon is allowed, and any other syntax error makes the body text. */
     private static boolean isDelimitedProtobuf(String contentType) {
+        if (contentType.length() > CONTENT_TYPE_LENGTH_MAX) {
+            return false;
+        }
         try {
             MediaType type = MediaType.parse(CharMatcher.anyOf("; \t").trimFrom(contentType));
             return PROTOBUF.equals(type.type() + "/" + type.subtype())

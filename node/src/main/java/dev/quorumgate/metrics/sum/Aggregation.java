@@ -48,6 +48,11 @@ public record Aggregation(boolean isEnabled, Map<String, GaugeMode> gauges, Set<
         return longestPattern.isEmpty() ? Optional.empty() : Optional.of(longestPattern);
     }
 
+    /** Returns whether the rule chooses the mode of a gauge, instead of leaving the default. */
+    public boolean hasGaugeMode(String name) {
+        return gauges.containsKey(OTHER_GAUGES) || findGaugeKey(name).isPresent();
+    }
+
     /** Returns whether a key of {@link #gauges} is a pattern other than {@link #OTHER_GAUGES}. */
     public static boolean isPattern(String key) {
         return key.length() > 1 && key.indexOf('*') >= 0;

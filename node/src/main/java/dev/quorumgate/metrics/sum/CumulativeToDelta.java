@@ -26,7 +26,8 @@ public final class CumulativeToDelta {
         return cumulativeCount(value) > 0;
     }
 
-    private static double cumulativeCount(Metric value) {
+    /** Returns the value of a counter, or the number of observations. */
+    public static double cumulativeCount(Metric value) {
         return value.hasCounter()
                 ? value.getCounter().getValue()
                 : (double) (value.getHistogram().getSampleCount()
@@ -100,6 +101,17 @@ public final class CumulativeToDelta {
             sum.getCounterBuilder().clearCreatedTimestamp();
         }
         return sum.build();
+    }
+
+    /** Adds two encoded values of the same series and time. */
+    public static byte[] addParts(MetricType type, byte[] first, byte[] second) throws NotAddableException {
+        Metric none = Metric.getDefaultInstance();
+        return addDelta(
+                        type,
+                        Optional.of(fillMissingSum(decodeValue(first), none)),
+                        fillMissingSum(decodeValue(second), none),
+                        steps -> {})
+                .toByteArray();
     }
 
     /** Returns {@code later} minus {@code earlier}, keeping only the exemplars of values that have increased. */

@@ -10,7 +10,7 @@ public final class NotAddableException extends Exception {
 
     private final boolean isTooLarge;
 
-    NotAddableException(String reason) {
+    public NotAddableException(String reason) {
         this(reason, false);
     }
 

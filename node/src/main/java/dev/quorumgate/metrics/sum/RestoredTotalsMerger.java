@@ -25,14 +25,19 @@ public record RestoredTotalsMerger(MetricFamily changed, boolean hasStored, bool
      * @param wasDeleted true if the totals were deleted at {@code savedAtNanos}; a current total then contains their
      *     counts only if an import has restored it
      * @param isPushedSince true if the current family was pushed later than the saved family
+     * @param isKnownToBeMissing true if a current total without a creation time lacks the deleted counts, as when it was
+     *     restored from an earlier deletion
      */
-    public record SaveContext(long savedAtNanos, boolean wasDeleted, boolean isPushedSince) {
+    public record SaveContext(
+            long savedAtNanos, boolean wasDeleted, boolean isPushedSince, boolean isKnownToBeMissing) {
         private boolean isRecreated(Metric savedValue, Metric currentValue, boolean isSummedGauge) {
             long created = createdNanos(currentValue);
             if (!wasDeleted) {
                 return created > Math.max(savedAtNanos, createdNanos(savedValue));
             }
-            return created == 0 ? isSummedGauge : created != createdNanos(savedValue) || created >= savedAtNanos;
+            return created == 0
+                    ? isSummedGauge || (isKnownToBeMissing && createdNanos(savedValue) != 0)
+                    : created != createdNanos(savedValue) || created >= savedAtNanos;
         }
     }
 
@@ -95,6 +100,56 @@ public record RestoredTotalsMerger(MetricFamily changed, boolean hasStored, bool
             }
         }
         return new RestoredTotalsMerger(changed.build(current.metadata()), hasStored, hasAdded, hasKept);
+    }
+
+    /**
+     * Rejects a backup's totals if the current ones began between their creation and the backup. Both were then counting
+     * at the same time in different clusters, and it is unknown whether they counted the same events.
+     *
+     * @param current the current family, restricted to the series that {@code saved} also has
+     */
+    public static void rejectConcurrentTotals(MetricFamily saved, MetricFamily current, long savedAtNanos)
+            throws NotAddableException {
+        MetricCursor currentCursor = current.cursor();
+        boolean hasCurrent = currentCursor.nextMetric();
+        for (MetricCursor savedCursor = saved.cursor(); hasCurrent && savedCursor.nextMetric(); ) {
+            if (currentCursor.hasSameLabels(savedCursor)) {
+                long savedCreated = createdNanos(CheckedArithmetic.decodeValue(savedCursor));
+                long created = createdNanos(CheckedArithmetic.decodeValue(currentCursor));
+                if (savedCreated != 0 && savedCreated < created && created < savedAtNanos) {
+                    throw new NotAddableException(
+                                    "this cluster began its own total before the backup was taken;"
+                                            + " import an older backup, or delete the group first to keep only the backup's counts")
+                            .withMetricName(saved.name() + Label.format(savedCursor.labels()));
+                }
+                hasCurrent = currentCursor.nextMetric();
+            }
+        }
+    }
+
+    /**
+     * Returns the deleted series that may contain the counts of a backup. The others are separate totals, which ended
+     * before the backup or began after it.
+     *
+     * @param deleted the deleted family, restricted to the series that {@code saved} also has
+     */
+    public static MetricFamily selectOverlapping(
+            MetricFamily deleted, long deletedAtNanos, MetricFamily saved, long savedAtNanos)
+            throws NotAddableException {
+        MetricFamily.Builder overlapping = new MetricFamily.Builder();
+        MetricCursor deletedCursor = deleted.cursor();
+        boolean hasDeleted = deletedCursor.nextMetric();
+        for (MetricCursor savedCursor = saved.cursor(); hasDeleted && savedCursor.nextMetric(); ) {
+            if (deletedCursor.hasSameLabels(savedCursor)) {
+                long created = createdNanos(CheckedArithmetic.decodeValue(deletedCursor));
+                if (created == createdNanos(CheckedArithmetic.decodeValue(savedCursor))
+                        || (created <= savedAtNanos && savedAtNanos <= deletedAtNanos)) {
+                    overlapping.add(deletedCursor);
+                }
+                hasDeleted = deletedCursor.nextMetric();
+            }
+        }
+        return overlapping.build(deleted.metadata());
     }
 
     /** Returns whether a family's first series has a creation time. Totals have one, and last-value metrics do not. */

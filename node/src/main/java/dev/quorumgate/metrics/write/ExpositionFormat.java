@@ -19,6 +19,9 @@ import java.util.TreeMap;
  * @param hasTextAlternative true if the scraper prefers OpenMetrics, but also accepts the text format
  */
 public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean hasTextAlternative) {
+    /** A longer header is ignored, because its clauses would take up to 90 times their size. */
+    public static final int HEADER_LENGTH_MAX = 4096;
+
     public ExpositionFormat(Encoding encoding, Escaping escaping) {
         this(encoding, escaping, false);
     }
@@ -50,6 +53,9 @@ public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean has
      * @param accept the first {@code Accept} header line, or an empty string if there is none
      */
     public static ExpositionFormat negotiate(String accept) {
+        if (accept.length() > HEADER_LENGTH_MAX) {
+            return negotiate("");
+        }
         List<AcceptClause> clauses = new ArrayList<>();
         for (String text : accept.split(",", -1)) {
             clauses.add(AcceptClause.parse(text));
@@ -57,8 +63,8 @@ public record ExpositionFormat(Encoding encoding, Escaping escaping, boolean has
         // The sort is stable, so clauses of equal quality keep their order.
         clauses.sort(Comparator.comparingDouble((AcceptClause clause) -> clause.quality)
                 .reversed());
-        // Prometheus 2, which sends no escaping parameter, gets the text format. It would store le="1.0" from
-        // OpenMetrics, but le="1" from the Pushgateway's text. Prometheus 3 stores le="1.0" for both.
+        // Prometheus 2, which sends no escaping parameter, gets the text format, as from the Pushgateway. With
+        // OpenMetrics, it would store the metadata of a counter x_total under the name x.
         boolean acceptsText = clauses.stream().anyMatch(AcceptClause::acceptsText);
         // As in the Pushgateway, a clause without an escaping parameter inherits it from the previous clause.
         Escaping escaping = Escaping.UNDERSCORES;

@@ -140,10 +140,7 @@ public final class OpenMetricsRules {
 
     private static boolean isValidValue(MetricType type, MetricCursor metric) {
         return switch (type) {
-            case COUNTER, GAUGE, UNTYPED ->
-                StoredMetric.isSingleDouble(type, metric)
-                        ? StoredMetric.readSingleDouble(metric) >= 0
-                        : StoredMetric.scalarValue(type, StoredMetric.decode(metric)) >= 0;
+            case COUNTER, GAUGE, UNTYPED -> StoredMetric.scalarValue(type, metric) >= 0;
             case SUMMARY -> isValidSummary(new StoredDistribution(type, metric));
             default -> isValidHistogram(new StoredDistribution(type, metric));
         };

@@ -81,20 +81,14 @@ final class SampleLineWriter {
         out.append(' ').append(value);
     }
 
-    /**
-     * Writes a sample line up to the value of its {@code le} or {@code quantile} label. The caller writes that value,
-     * and then calls {@link #appendAfterBound}.
-     */
-    void appendUpToBound(String suffix, byte[] labels, String label) {
+    /** Writes a sample with an {@code le} or {@code quantile} label, without a trailing newline. */
+    void appendWithBound(String suffix, byte[] labels, String label, double bound, double value) {
         appendSampleName(suffix);
         out.append(nameQuoted ? ',' : '{');
         if (labels.length > 0) {
             out.append(labels).append(',');
         }
-        out.append(label).append("=\"");
-    }
-
-    void appendAfterBound(double value) {
+        out.append(label).append("=\"").append(bound);
         out.append("\"} ").append(value);
     }
 

@@ -34,6 +34,8 @@ public final class StoredDistribution {
     private static final int ZERO_THRESHOLD = (Histogram.ZERO_THRESHOLD_FIELD_NUMBER << 3) | FIXED;
     private static final int ZERO_COUNT = (Histogram.ZERO_COUNT_FIELD_NUMBER << 3) | VARINT;
     private static final int ZERO_COUNT_FLOAT = (Histogram.ZERO_COUNT_FLOAT_FIELD_NUMBER << 3) | FIXED;
+    private static final int NEGATIVE_SPAN = (Histogram.NEGATIVE_SPAN_FIELD_NUMBER << 3) | DELIMITED;
+    private static final int POSITIVE_SPAN = (Histogram.POSITIVE_SPAN_FIELD_NUMBER << 3) | DELIMITED;
 
     private final byte[] bytes;
     private final Histogram scalarFields;
@@ -49,6 +51,37 @@ public final class StoredDistribution {
         try {
             locateField(type.hasBuckets() ? Metric.HISTOGRAM_FIELD_NUMBER : Metric.SUMMARY_FIELD_NUMBER, metric);
             scalarFields = readScalarFields();
+        } catch (IOException e) {
+            throw corruptMetricError(e);
+        }
+    }
+
+    /**
+     * Returns whether Prometheus reads the cursor's current histogram as a native histogram, whether or not it also has
+     * classic buckets. Decodes no bucket, because protobuf scrapes call this for each changed histogram.
+     */
+    public static boolean isScrapedAsNative(MetricCursor metric) {
+        return isScrapedAsNative(metric.bytes(), metric.valueStart(), metric.metricEnd());
+    }
+
+    /** Like {@link #isScrapedAsNative(MetricCursor)}, for the encoded fields of a metric other than its labels. */
+    public static boolean isScrapedAsNative(byte[] value, int from, int to) {
+        CodedInputStream in = CodedInputStream.newInstance(value, from, to - from);
+        try {
+            in.pushLimit(skipToField(in, Metric.HISTOGRAM_FIELD_NUMBER));
+            double zeroThreshold = 0;
+            long zeroCount = 0;
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                switch (tag) {
+                    case NEGATIVE_SPAN, POSITIVE_SPAN -> {
+                        return true;
+                    }
+                    case ZERO_THRESHOLD -> zeroThreshold = in.readDouble();
+                    case ZERO_COUNT -> zeroCount = in.readUInt64();
+                    default -> in.skipField(tag);
+                }
+            }
+            return zeroThreshold > 0 || zeroCount != 0;
         } catch (IOException e) {
             throw corruptMetricError(e);
         }
@@ -101,14 +134,19 @@ public final class StoredDistribution {
     private void locateField(int field, MetricCursor metric) throws IOException {
         CodedInputStream in =
                 CodedInputStream.newInstance(bytes, metric.valueStart(), metric.metricEnd() - metric.valueStart());
+        length = skipToField(in, field);
+        start = metric.valueStart() + in.getTotalBytesRead();
+    }
+
+    /** Advances to the content of a message field, and returns its length, or 0 if the field is absent. */
+    private static int skipToField(CodedInputStream in, int field) throws IOException {
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             if (tag == ((field << 3) | DELIMITED)) {
-                length = in.readRawVarint32();
-                start = metric.valueStart() + in.getTotalBytesRead();
-                return;
+                return in.readRawVarint32();
             }
             in.skipField(tag);
         }
+        return 0;
     }
 
     private Histogram readScalarFields() throws IOException {

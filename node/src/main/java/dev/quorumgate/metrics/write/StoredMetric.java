@@ -42,8 +42,12 @@ public final class StoredMetric {
         return (double) DOUBLES.get(metric.bytes(), metric.valueStart() + 3);
     }
 
-    /** Returns the value of a counter, gauge or untyped metric. */
-    public static double scalarValue(MetricType type, Metric metric) {
+    /** Returns the value of the cursor's counter, gauge or untyped metric. */
+    public static double scalarValue(MetricType type, MetricCursor metric) {
+        return isSingleDouble(type, metric) ? readSingleDouble(metric) : scalarValue(type, decode(metric));
+    }
+
+    static double scalarValue(MetricType type, Metric metric) {
         return switch (type) {
             case COUNTER -> metric.getCounter().getValue();
             case GAUGE -> metric.getGauge().getValue();

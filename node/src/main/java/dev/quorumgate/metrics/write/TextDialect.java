@@ -1,7 +1,6 @@
 package dev.quorumgate.metrics.write;
 
 import dev.quorumgate.metrics.format.ByteBuilder;
-import dev.quorumgate.metrics.format.Decimals;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.proto.client.Exemplar;
@@ -10,15 +9,17 @@ import java.math.BigDecimal;
 import java.util.Optional;
 
 /**
- * The differences between the Prometheus text format and OpenMetrics. Their sample lines differ only in the formatting
- * of bounds, and in exemplars.
+ * The differences between the Prometheus text format and OpenMetrics. Their sample lines differ only in exemplars.
  *
  * <p>Prometheus must get the same series from both formats. In OpenMetrics, a counter whose name lacks the
  * {@code _total} suffix is therefore written as {@code unknown}, and a gauge histogram as a histogram. Created
  * timestamps, which would be additional series, are omitted.
  *
- * <p>In OpenMetrics, {@code le} and {@code quantile} are written as {@code 1.0}. Counters and buckets include
- * exemplars, unless an exemplar is too long, contains NUL or has a label name that needs quotes.
+ * <p>Both write {@code le} and {@code quantile} as the Pushgateway does, {@code 1} instead of the {@code 1.0} that
+ * OpenMetrics recommends. Any job's push can switch a scrape to the text format, and must not rename other series.
+ *
+ * <p>In OpenMetrics, counters and buckets include exemplars, unless an exemplar is too long, contains NUL or has a
+ * label name that needs quotes.
  *
  * <p>Source: the scrapes of Pushgateway 1.11; OpenMetrics 1.0.
  */
@@ -42,11 +43,6 @@ public enum TextDialect {
         @Override
         boolean hasExemplars(String name) {
             return false;
-        }
-
-        @Override
-        void appendBound(ByteBuilder out, double bound) {
-            out.append(bound);
         }
     },
 
@@ -75,20 +71,6 @@ public enum TextDialect {
         boolean hasExemplars(String name) {
             return name.endsWith(TOTAL);
         }
-
-        @Override
-        void appendBound(ByteBuilder out, double bound) {
-            out.reserve(Decimals.LENGTH_MAX);
-            int start = out.length();
-            out.append(bound);
-            for (int i = start; i < out.length(); i++) {
-                byte b = out.array()[i];
-                if (b == '.' || b == 'e' || b == 'I' || b == 'N') {
-                    return;
-                }
-            }
-            out.append(".0");
-        }
     };
 
     private static final String TOTAL = "_total";
@@ -112,9 +94,6 @@ public enum TextDialect {
      * depend on the name.
      */
     abstract boolean hasExemplars(String name);
-
-    /** Writes the value of an {@code le} or {@code quantile} label. */
-    abstract void appendBound(ByteBuilder out, double bound);
 
     /** Returns the OpenMetrics family name, which omits a counter's {@code _total} suffix. */
     static String openMetricsFamilyName(String name, MetricType type) {

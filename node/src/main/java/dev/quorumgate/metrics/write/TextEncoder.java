@@ -58,7 +58,7 @@ public final class TextEncoder {
         StoredDistribution summary = new StoredDistribution(MetricType.SUMMARY, metric);
         byte[] labels = lines.formatLabels(metric);
         for (Quantile quantile : summary.quantiles()) {
-            appendSampleWithBound(NO_SUFFIX, labels, "quantile", quantile.getQuantile(), quantile.getValue());
+            lines.appendWithBound(NO_SUFFIX, labels, "quantile", quantile.getQuantile(), quantile.getValue());
             out.append('\n');
         }
         appendSampleLine(SUM, labels, summary.scalarFields().getSampleSum());
@@ -74,7 +74,7 @@ public final class TextEncoder {
         double count = StoredMetric.sampleCount(histogram.scalarFields());
         boolean hasInfiniteBucket = false;
         for (Bucket bucket : histogram.buckets()) {
-            appendSampleWithBound(BUCKET, labels, "le", bucket.getUpperBound(), StoredMetric.cumulativeCount(bucket));
+            lines.appendWithBound(BUCKET, labels, "le", bucket.getUpperBound(), StoredMetric.cumulativeCount(bucket));
             if (bucket.hasExemplar()) {
                 appendExemplar(dialect == TextDialect.OPENMETRICS, bucket.getExemplar());
             }
@@ -82,7 +82,7 @@ public final class TextEncoder {
             hasInfiniteBucket |= bucket.getUpperBound() == Double.POSITIVE_INFINITY;
         }
         if (!hasInfiniteBucket) {
-            appendSampleWithBound(BUCKET, labels, "le", Double.POSITIVE_INFINITY, count);
+            lines.appendWithBound(BUCKET, labels, "le", Double.POSITIVE_INFINITY, count);
             out.append('\n');
         }
         appendSampleLine(SUM, labels, histogram.scalarFields().getSampleSum());
@@ -92,12 +92,6 @@ public final class TextEncoder {
     private void appendSampleLine(String suffix, byte[] labels, double value) {
         lines.append(suffix, labels, value);
         out.append('\n');
-    }
-
-    private void appendSampleWithBound(String suffix, byte[] labels, String label, double bound, double value) {
-        lines.appendUpToBound(suffix, labels, label);
-        dialect.appendBound(out, bound);
-        lines.appendAfterBound(value);
     }
 
     private void appendExemplar(boolean isEnabled, Exemplar exemplar) {

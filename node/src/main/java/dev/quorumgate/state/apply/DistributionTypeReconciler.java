@@ -7,6 +7,7 @@ import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Distributions;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.TypeConflictMessage;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.series.SeriesTree;
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the type conflict when a name is pushed as a summary but OTLP exports have stored it as a histogram, or vice
- * versa. Totals that have only a count and a sum are converted to the pushed type without loss. If the totals have
- * buckets, the pushed summary is converted to a histogram instead. Single-use.
+ * versa. A pushed summary that has no quantiles to lose is stored as a histogram. Any other such push is rejected, as in
+ * the Pushgateway, so that one job never changes another's series. Single-use.
  */
 final class DistributionTypeReconciler {
     /** The bytes that one work unit covers when a family is decoded and re-encoded. Part of the log format. */
@@ -55,8 +56,8 @@ final class DistributionTypeReconciler {
     }
 
     /**
-     * Resolves the type conflicts of a push, and returns the push to store. May convert families in other groups, which
-     * the caller must roll back if the push is rejected.
+     * Resolves the type conflicts of a push, and returns the push to store. Before log format 13, this may convert
+     * families in other groups, which the caller must roll back if the push is rejected.
      */
     Command.Push reconcile(Command.Push push) throws NotAddableException {
         List<MetricFamily> families = null;
@@ -64,7 +65,12 @@ final class DistributionTypeReconciler {
             FamilyIndexEntry indexEntry = findTypeConflict(push.families().get(i));
             if (indexEntry != null) {
                 families = families == null ? new ArrayList<>(push.families()) : families;
-                families.set(i, reconcileFamily(families.get(i), indexEntry, delta.resolveKey(push.key())));
+                GroupingKey key = delta.resolveKey(push.key());
+                families.set(
+                        i,
+                        delta.format().convertsOnlyWithoutLoss()
+                                ? convertWithoutLoss(families.get(i), indexEntry, key, push.checked())
+                                : reconcileInFormat12(families.get(i), indexEntry, key));
             }
         }
         return families == null
@@ -91,7 +97,36 @@ final class DistributionTypeReconciler {
         return holders;
     }
 
-    private MetricFamily reconcileFamily(MetricFamily pushed, FamilyIndexEntry indexEntry, GroupingKey key)
+    private MetricFamily convertWithoutLoss(
+            MetricFamily pushed, FamilyIndexEntry indexEntry, GroupingKey key, boolean checksConsistency)
+            throws NotAddableException {
+        List<Group> holders = findGroupsWithFamily(indexEntry, key);
+        boolean isExported = holders.stream().anyMatch(holder -> isExported(holder, pushed.name()));
+        if (!isExported && (holders.isEmpty() || !hasConvertedSummaries(indexEntry, key, holders))) {
+            return pushed; // the consistency check rejects a conflict with another push
+        }
+        // Quantiles are never added to a total, so an aggregated push loses nothing either.
+        if (pushed.type() == MetricType.SUMMARY
+                && (!Distributions.hasQuantiles(chargeForDecoding(pushed))
+                        || delta.aggregationOf(key).isPresent())) {
+            return Distributions.convertType(pushed);
+        }
+        if (checksConsistency) {
+            throw new NotAddableException(TypeConflictMessage.formatForExport(pushed, indexEntry.type()));
+        }
+        return pushed;
+    }
+
+    private static boolean isExported(Group holder, String name) {
+        return holder.hasExports()
+                && Objects.requireNonNull(holder.families().get(name)).origin().isExport();
+    }
+
+    /**
+     * Converts the totals to the pushed type if they have only a count and a sum. If they have buckets, converts the
+     * pushed summary instead, which drops its quantiles.
+     */
+    private MetricFamily reconcileInFormat12(MetricFamily pushed, FamilyIndexEntry indexEntry, GroupingKey key)
             throws NotAddableException {
         List<Group> holders = findGroupsWithFamily(indexEntry, key);
         boolean exportsHaveBuckets = false;

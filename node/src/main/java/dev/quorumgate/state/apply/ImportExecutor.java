@@ -3,14 +3,19 @@ package dev.quorumgate.state.apply;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.GaugeMode;
+import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.FamilyOrigin;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
+import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.ImportedKeys;
@@ -18,13 +23,28 @@ import dev.quorumgate.state.view.Refusal;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Applies a push that is imported from another gateway. The later event wins: either the original push to that gateway,
- * or a local push or deletion. Single-use.
+ * or a local push or deletion. Counts are the exception, because neither side contains the other's: an import that
+ * cannot keep both is rejected. Single-use.
  */
 final class ImportExecutor {
+    private static final Outcome NEEDS_ADDING = new Outcome.Rejected(
+            Outcome.Cause.NOT_ADDABLE,
+            "the group has totals that were pushed to this cluster; --add-to-totals adds the imported counts to them",
+            0);
+    private static final Outcome CANNOT_ADD_AGAIN = new Outcome.Rejected(
+            Outcome.Cause.NOT_ADDABLE,
+            "the group has changed both here and on the source since its last import, and --add-to-totals adds a group only once;"
+                    + " push the missing counts yourself",
+            0);
+
+    private static final Pattern UNTYPED_COUNT = Pattern.compile("_(total|count|sum|bucket)$");
+
     private final EntryContext entry;
     private final Caller caller;
     private final GroupsDelta delta;
@@ -47,10 +67,19 @@ final class ImportExecutor {
 
     Outcome apply() {
         Optional<Hint> effect = determineEffect();
+        if (entry.format().rejectsImportsThatLoseCounts()) {
+            if (effect.equals(Optional.of(Hint.OwnTotals.KEPT))
+                    || effect.equals(Optional.of(Hint.OwnTotals.REPLACED))) {
+                return earlierImport == 0 ? NEEDS_ADDING : CANNOT_ADD_AGAIN;
+            }
+            if (effect.equals(Optional.of(Hint.OwnTotals.IMPORTED_BEFORE)) && hasChangedSinceImport()) {
+                return CANNOT_ADD_AGAIN;
+            }
+        }
         long importSequence = earlierImport;
         Outcome outcome = Outcome.ACCEPTED;
         if (effect.equals(Optional.of(Hint.OwnTotals.ADDED_TO))) {
-            Refusal refusal = new PushWriter(entry).write(push, true, caller.sequence());
+            Refusal refusal = new PushWriter(entry).write(withoutLocallyPushedMetrics(), true, caller.sequence());
             outcome = refusal == null ? outcome : refusal.toOutcome(0);
             importSequence = ImportedKeys.Entry.ADDED;
         } else if (effect.isEmpty()
@@ -62,7 +91,10 @@ final class ImportExecutor {
         if (!(outcome instanceof Outcome.Accepted)) {
             return outcome;
         }
-        if (entry.format().tracksImports()) {
+        boolean isCopied = importSequence != earlierImport;
+        if (isCopied && entry.format().rejectsImportsThatLoseCounts()) {
+            entry.history().recordImport(push.key(), importSequence, sourceVersion());
+        } else if (entry.format().tracksImports()) {
             entry.history().recordImport(push.key(), importSequence);
         }
         return effect.isPresent() ? new Outcome.Accepted(0, effect) : outcome;
@@ -73,7 +105,10 @@ final class ImportExecutor {
      * stored.
      */
     private Optional<Hint> determineEffect() {
-        boolean isPushedSince = group != null && group.pushTimeNanos() > times.pushedAtNanos();
+        boolean isBesideExports =
+                hasExportsWithoutRule() && push.families().stream().noneMatch(this::isExportedTotal);
+        boolean isPushedSince = group != null
+                && (isBesideExports ? hasLaterPushedMetric(group) : group.pushTimeNanos() > times.pushedAtNanos());
         if (!entry.format().tracksImports()) {
             return isPushedSince ? Optional.of(new Hint.PushedSince()) : Optional.empty();
         }
@@ -84,7 +119,8 @@ final class ImportExecutor {
                 entry.history().deletedAtNanos(push.key()) > times.pushedAtNanos() && !times.undoesDeletion();
         if (entry.totals()
                 .resolveTotalsKey(push.key())
-                .filter(this::overlapsLocalTotals)
+                .filter(key -> !isBesideExports && overlapsLocalTotals(key))
+                .filter(any -> isDeleted || !losesOnlyLastValues(isPushedSince))
                 .isPresent()) {
             return Optional.of(isDeleted ? new Hint.DeletedSince() : effectOnTotals());
         }
@@ -98,6 +134,46 @@ final class ImportExecutor {
             return Optional.empty();
         }
         return Optional.of(times.addsToTotals() && earlierImport == 0 ? Hint.OwnTotals.ADDED_TO : Hint.OwnTotals.APART);
+    }
+
+    /** Returns whether only the exported families of the group are totals. */
+    private boolean hasExportsWithoutRule() {
+        return entry.format().recordsFamilyOrigins()
+                && group != null
+                && group.hasExports()
+                && delta.aggregationOf(group.key()).isEmpty();
+    }
+
+    private @Nullable GroupFamily findStored(MetricFamily imported) {
+        entry.workMeter().spendExempt(1, 0);
+        return group == null ? null : group.families().get(imported.name());
+    }
+
+    private boolean isExportedTotal(MetricFamily imported) {
+        GroupFamily stored = findStored(imported);
+        return stored != null && stored.origin() == FamilyOrigin.EXPORTED_TOTAL;
+    }
+
+    /** Returns whether the import would replace a later value. Exports also advance the group's push time. */
+    private boolean hasLaterPushedMetric(Group stored) {
+        entry.workMeter()
+                .spendExempt(stored.families().size(), stored.families().workToUnpack());
+        Set<String> names = push.families().stream().map(MetricFamily::name).collect(Collectors.toSet());
+        return stored.families().toList().stream()
+                .anyMatch(family -> family.pushedAtNanos() > times.pushedAtNanos()
+                        && (!family.origin().isExport() || names.contains(family.name())));
+    }
+
+    /** Returns the families to add. Beside exported totals, a counter that a client pushes is a last value. */
+    private Command.Push withoutLocallyPushedMetrics() {
+        if (!hasExportsWithoutRule()) {
+            return push;
+        }
+        List<MetricFamily> added = push.families().stream()
+                .filter(family -> findStored(family) == null || isExportedTotal(family))
+                .toList();
+        return new Command.Push(
+                push.key(), added, push.scope(), push.checked(), push.limits(), push.source(), push.imported());
     }
 
     private boolean hasDroppedLabel() {
@@ -131,11 +207,62 @@ final class ImportExecutor {
         return group != null && group.wasPushed() && (earlierImport == 0 || group.pushSequence() != earlierImport);
     }
 
+    /** Returns whether the later push can simply win, because the other side has no counts. */
+    private boolean losesOnlyLastValues(boolean isPushedSince) {
+        if (!entry.format().rejectsImportsThatLoseCounts()
+                || times.addsToTotals()
+                || earlierImport == ImportedKeys.Entry.ADDED
+                || group == null) {
+            return false;
+        }
+        if (isPushedSince) {
+            return !hasCounts(push.families());
+        }
+        entry.workMeter().spendExempt(group.families().size(), group.families().workToUnpack());
+        return !group.hasExports()
+                && !hasCounts(group.families().toList().stream()
+                        .filter(family -> !PingGauges.isPingGauge(family.name()))
+                        .map(GroupFamily::family)
+                        .toList());
+    }
+
+    /** Returns whether any family may accumulate its pushes, rather than keep the last one. */
+    private boolean hasCounts(List<MetricFamily> families) {
+        Aggregation aggregation = delta.aggregationOfTotals(push.key()).orElse(Aggregation.DEFAULT);
+        entry.workMeter()
+                .spendExempt((long) families.size() * (1 + aggregation.gauges().size()), 0);
+        return families.stream()
+                .anyMatch(family -> GaugeMode.isIgnoredFor(family.type())
+                        || !Increment.of(family, aggregation).mode().keepsLastValue()
+                        || (family.type() == MetricType.UNTYPED
+                                && UNTYPED_COUNT.matcher(family.name()).find()));
+    }
+
+    /** Returns whether the source has counts that the group's earlier import did not copy. */
+    private boolean hasChangedSinceImport() {
+        ImportedKeys.SourceVersion imported =
+                entry.history().findImportRecord(push.key()).version();
+        boolean hasChanged = imported.equals(ImportedKeys.SourceVersion.UNKNOWN)
+                ? group != null && group.pushTimeNanos() < times.pushedAtNanos()
+                : sourceVersion().mayAddTo(imported);
+        return hasChanged && hasCounts(push.families());
+    }
+
+    private ImportedKeys.SourceVersion sourceVersion() {
+        // The capped time would differ between imports if the source's clock is ahead.
+        return new ImportedKeys.SourceVersion(
+                PushTimeGauges.toSeconds(push.imported().orElseThrow().pushedAtNanos()),
+                push.families().stream().mapToLong(MetricFamily::metricCount).sum());
+    }
+
     private Hint effectOnTotals() {
         if (times.addsToTotals()) {
             return earlierImport != 0 ? Hint.OwnTotals.IMPORTED_BEFORE : Hint.OwnTotals.ADDED_TO;
         }
-        if (group != null && group.pushTimeNanos() <= times.pushedAtNanos()) {
+        boolean isRepeated = entry.format().rejectsImportsThatLoseCounts()
+                && !sourceVersion()
+                        .mayAddTo(entry.history().findImportRecord(push.key()).version());
+        if (!isRepeated && group != null && group.pushTimeNanos() <= times.pushedAtNanos()) {
             return Hint.OwnTotals.REPLACED;
         }
         return earlierImport != 0 ? Hint.OwnTotals.IMPORTED_BEFORE : Hint.OwnTotals.KEPT;

@@ -105,8 +105,8 @@ final class PushWriter {
     }
 
     /**
-     * Returns the aggregation settings for a push, or empty if it replaces the stored metrics. Without a rule, a push
-     * replaces OTLP totals, unless it is an import that adds to them.
+     * Returns the aggregation settings for a push, or empty if it replaces the stored metrics. Without a rule, only
+     * an import can add to OTLP totals.
      */
     private Optional<Aggregation> aggregationOf(Command.Push push) {
         return push.imported().isPresent() ? delta.aggregationOfTotals(push.key()) : delta.aggregationOf(push.key());

@@ -362,7 +362,7 @@ record RunRetention(EntryContext entry) {
 
     /**
      * Returns the group with the metrics that its earlier expiry or deletion moved to the trash, unless it has metrics
-     * itself. The trash keeps only one version of each group.
+     * itself. The new deletion takes that version's place in the trash.
      */
     private Group withTrashedMetrics(Group group) {
         boolean hasMetrics = group.wasPushed() && entry.groups().group(group.key()) != null;

@@ -140,7 +140,7 @@ final class SeriesChangeExecutor {
                     totals.adjustKeyToSeries(totals.resolveTotalsKey(key, aggregation), List.of(increment.family()));
             GroupFamily sum =
                     totals.add(delta.family(target, stored.name()), increment, Increment.Origin.TOTALS, warning -> {});
-            return check.applyOrRollBack(target, () -> moveToGroup(target, sum));
+            return check.applyOrRollBack(target, () -> moveToGroup(target, sum.with(stored.origin())));
         } catch (NotAddableException e) {
             return Refusal.from(e);
         }
@@ -200,6 +200,9 @@ final class SeriesChangeExecutor {
                 .runs(RunHistory.NONE)
                 .families(families.with(List.copyOf(deleted.values()), List.of()))
                 .build();
+        if (entry.format().recordsFamilyOrigins() && partialGroup.lacksOrigins()) {
+            partialGroup = partialGroup.toBuilder().hasExports(false).build(); // only pushed series were deleted
+        }
         boolean fits = entry.trash().addSeries(new DeletedGroup(partialGroup, deletionId, entry.timeNanos()));
         entry.trash().shrink();
         return fits;

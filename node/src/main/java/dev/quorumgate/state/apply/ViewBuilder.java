@@ -69,6 +69,10 @@ public final class ViewBuilder {
         history = history.with(history.trash().with(group));
     }
 
+    public void addEarlierDeletedGroup(DeletedGroup group) {
+        history = history.with(history.trash().withEarlier(group));
+    }
+
     public void addDeletedSeries(DeletedGroup series) {
         history = history.with(history.trash().withSeries(series));
     }

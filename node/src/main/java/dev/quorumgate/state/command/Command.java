@@ -317,12 +317,16 @@ public sealed interface Command {
      * @param family the points in canonical form, except that adjacent series can have equal labels
      * @param streams the stream IDs of each point, or empty unless the points are cumulative
      * @param pointKeys the key of each point, if the export identifies its process
+     * @param isUpDownCounter true if the points are the current values of a sum that can fall
+     * @param hasMergedPoints true if some points are the sum of several that the export had for one series
      */
     record Points(
             MetricFamily family,
             ExportedFamily.Temporality temporality,
             List<StreamIds> streams,
-            List<DataPointKey> pointKeys) {
+            List<DataPointKey> pointKeys,
+            boolean isUpDownCounter,
+            boolean hasMergedPoints) {
         public Points {
             if (streams.size() != (temporality == ExportedFamily.Temporality.CUMULATIVE ? family.metricCount() : 0)) {
                 throw new IllegalArgumentException(streams.size() + " streams for " + family);
@@ -424,10 +428,21 @@ public sealed interface Command {
     /**
      * Restores groups from the {@code Trash}. Skips groups that later pushes have replaced, and groups that would be
      * rejected as a {@link Push}.
+     *
+     * @param deletions the ID of the deletion to undo for each key, or an empty list for the latest deletions
      */
-    record Restore(List<GroupingKey> keys, boolean checked, StoreLimits limits) implements ChunkedByKey {
+    record Restore(List<GroupingKey> keys, List<Long> deletions, boolean checked, StoreLimits limits)
+            implements ChunkedByKey {
         public Restore {
             keys = List.copyOf(keys);
+            deletions = List.copyOf(deletions);
+            if (!deletions.isEmpty() && deletions.size() != keys.size()) {
+                throw new IllegalArgumentException("a restore needs one deletion ID for each key");
+            }
+        }
+
+        public Restore(List<GroupingKey> keys, boolean checked, StoreLimits limits) {
+            this(keys, List.of(), checked, limits);
         }
 
         /** Creates a restore command with the same consistency checks and limits as this node's pushes. */
@@ -437,7 +452,11 @@ public sealed interface Command {
 
         @Override
         public Command chunk(int from, int to, OptionalLong id) {
-            return new Restore(keys.subList(from, to), checked, limits);
+            return new Restore(
+                    keys.subList(from, to),
+                    deletions.isEmpty() ? deletions : deletions.subList(from, to),
+                    checked,
+                    limits);
         }
 
         @Override

@@ -4,16 +4,24 @@ import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.model.Warning;
+import dev.quorumgate.metrics.sum.CumulativeToDelta;
+import dev.quorumgate.metrics.sum.NotAddableException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -31,7 +39,10 @@ public final class ExportCommands {
     private final PushPolicy rules;
     private final PushCommands validator;
     private final List<List<Command.Points>> chunks = new ArrayList<>();
-    private final Set<Object> seenPoints = new HashSet<>();
+
+    /** The hashes of the points so far. They are comparable, so that lookups stay fast when hash codes collide. */
+    private final Set<Long> seenPoints = new HashSet<>();
+
     private final List<Warning> warnings = new ArrayList<>();
     private RefusedPoints refused = RefusedPoints.NONE;
 
@@ -60,9 +71,7 @@ public final class ExportCommands {
                     List.of(), RefusedPoints.NONE.plus(points, String.valueOf(e.getMessage())), List.of());
         }
         ExportCommands commands = new ExportCommands(key, process, rules);
-        families.stream()
-                .map(commands::renameIfReserved)
-                .forEachOrdered(family -> commands.addToChunks(family, commands.validatePoints(family)));
+        families.stream().map(commands::renameIfReserved).forEachOrdered(commands::add);
         return new ChunkedExport(commands.chunks, commands.refused, commands.warnings);
     }
 
@@ -73,15 +82,67 @@ public final class ExportCommands {
                 ? new ExportedFamily(
                         ReservedNameRewriter.addExportedPrefix(family.metadata()),
                         family.temporality(),
+                        family.isUpDownCounter(),
                         family.points())
                 : family;
     }
 
-    /** Validates a family's data points, and returns the valid points sorted by their stored labels. */
-    private List<ExportedFamily.Point> validatePoints(ExportedFamily family) {
+    private void add(ExportedFamily family) {
+        List<ExportedFamily.Point> points = mergeEqualPoints(family);
+        addToChunks(
+                family,
+                validatePoints(family, points),
+                points.size() < family.points().size());
+    }
+
+    /**
+     * Adds up the points of a sum that differ only in their values, as after a collector has deleted an attribute. A
+     * cumulative point with another start time is a stream of its own.
+     */
+    private List<ExportedFamily.Point> mergeEqualPoints(ExportedFamily family) {
+        boolean isCumulative = family.temporality() == ExportedFamily.Temporality.CUMULATIVE;
+        if (family.points().size() == 1 || !(isCumulative || family.isUpDownCounter())) {
+            return family.points();
+        }
+        Map<Long, ExportedFamily.Point> byKey = new LinkedHashMap<>();
+        for (ExportedFamily.Point point : family.points()) {
+            DataPointKey pointKey = point.key();
+            long stream = Hash64.mix(pointKey.seriesHash(), isCumulative ? pointKey.startNanos() : 0);
+            byKey.merge(
+                    Hash64.mix(stream, pointKey.timeNanos()), point, (first, second) -> merge(family, first, second));
+        }
+        return List.copyOf(byKey.values());
+    }
+
+    private ExportedFamily.Point merge(ExportedFamily family, ExportedFamily.Point first, ExportedFamily.Point second) {
+        ExportedFamily.Point older = first.key().startNanos() <= second.key().startNanos() ? first : second;
+        if (Arrays.equals(first.metric().value(), ExportedFamily.staleMarker())) {
+            return second;
+        }
+        if (Arrays.equals(second.metric().value(), ExportedFamily.staleMarker())) {
+            return first;
+        }
+        try {
+            byte[] sum = CumulativeToDelta.addParts(
+                    family.metadata().type(),
+                    first.metric().value(),
+                    second.metric().value());
+            return new ExportedFamily.Point(
+                    new PushedMetric(first.metric().labels(), sum, Optional.empty(), true), older.key());
+        } catch (NotAddableException e) {
+            refused = refused.plus(
+                    1,
+                    "the metric " + family.metadata().name()
+                            + " has several points for one series, which cannot be added: " + e.getMessage());
+            return first;
+        }
+    }
+
+    /** Returns the valid points, sorted by their stored labels. */
+    private List<ExportedFamily.Point> validatePoints(ExportedFamily family, List<ExportedFamily.Point> points) {
         String name = family.metadata().name();
         List<ExportedFamily.Point> valid = new ArrayList<>();
-        for (ExportedFamily.Point point : family.points()) {
+        for (ExportedFamily.Point point : points) {
             PushedFamily singlePoint = new PushedFamily(family.metadata(), List.of(point.metric()));
             try {
                 PushSizeCheck.check(key, List.of(singlePoint), rules.pushLimits());
@@ -104,17 +165,15 @@ public final class ExportCommands {
         return valid;
     }
 
-    /** Returns whether an earlier point hides this one. Deltas are all added, so they hide nothing. */
+    /** Returns whether an earlier point hides this one. Only gauges do, because all other points are added up. */
     private boolean isDuplicate(ExportedFamily family, PushedMetric labelled, DataPointKey pointKey) {
-        return switch (family.temporality()) {
-            case CURRENT ->
-                !seenPoints.add(List.<Object>of(family.metadata().name(), labelled.labels(), pointKey.timeNanos()));
-            case CUMULATIVE -> !seenPoints.add(pointKey);
-            default -> false;
-        };
+        return family.temporality() == ExportedFamily.Temporality.CURRENT
+                && !family.isUpDownCounter()
+                && !seenPoints.add(
+                        Hash64.mix(Label.seriesId(family.metadata().name(), labelled.labels()), pointKey.timeNanos()));
     }
 
-    private void addToChunks(ExportedFamily family, List<ExportedFamily.Point> sorted) {
+    private void addToChunks(ExportedFamily family, List<ExportedFamily.Point> sorted, boolean hasMergedPoints) {
         for (int next = 0; next < sorted.size(); ) {
             if (pointsLeft == 0 || bytesLeft <= 0) {
                 chunks.add(new ArrayList<>());
@@ -135,7 +194,12 @@ public final class ExportCommands {
             }
             chunks.get(chunks.size() - 1)
                     .add(new Command.Points(
-                            metrics.build(family.metadata()), family.temporality(), streams, pointKeys));
+                            metrics.build(family.metadata()),
+                            family.temporality(),
+                            streams,
+                            pointKeys,
+                            family.isUpDownCounter(),
+                            hasMergedPoints));
         }
     }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
  *
  * @param savedAtNanos the latest log entry time when the backup was taken
  * @param familyTimes the push time of each family, by name
+ * @param familyOrigins the origin of each family, by name; empty if the group has no exports, or they have no origins
  * @param runGauges the values of the gauges that pings set, by name
  * @param runs the runs reported by pings and the runs reported by pushes, each oldest first
  * @param output the log output of the last failed run
@@ -22,6 +23,7 @@ import java.util.Optional;
 public record GroupBackupState(
         long savedAtNanos,
         Map<String, Long> familyTimes,
+        Map<String, FamilyOrigin> familyOrigins,
         Map<String, Double> runGauges,
         List<SavedRun> runs,
         String output,

@@ -117,6 +117,9 @@ public sealed interface Outcome {
     /** The command had no effect, because it was based on rules that are no longer current. */
     record RulesOutdated() implements Outcome {}
 
+    /** An export had no effect, because its process is new, and processes that keep exporting fill the sender table. */
+    record SendersFull() implements Outcome {}
+
     /**
      * A deletion or restore of series that spans several log entries was rejected after some entries had taken effect.
      * Only {@code MultiEntryCommandRunner} returns this outcome, so it has no serialized form.

@@ -24,7 +24,7 @@ public final class RefusalMessageBuilder {
     /** Adds an error. The supplier is called only if the message will list the error. */
     public void add(Supplier<String> reason) {
         if (count++ < LISTED_MAX) {
-            listed.add(reason.get());
+            listed.add(Utf16.truncate(reason.get(), LENGTH_MAX));
         }
     }
 
@@ -38,7 +38,7 @@ public final class RefusalMessageBuilder {
      */
     public String build() {
         if (count == 1) {
-            return Utf16.truncate(listed.get(0), LENGTH_MAX);
+            return listed.get(0);
         }
         StringBuilder message = new StringBuilder();
         message.append(count).append(" error(s) occurred:");

@@ -1,5 +1,7 @@
 package dev.quorumgate.state.command;
 
+import dev.quorumgate.state.senders.SenderLimits;
+
 /**
  * The size limits of the auxiliary replicated tables: the trash, OTLP senders and idempotency keys. The leader sizes
  * them for the member with the smallest heap, and includes them in each log entry. All members therefore evict the same
@@ -9,21 +11,38 @@ package dev.quorumgate.state.command;
  * @param trashBytes the size limit for deleted groups
  * @param senderBytes the size limit for the last values of OTLP senders
  * @param keys the maximum number of idempotency keys
+ * @param borrowedBytes the size up to which live OTLP senders may exceed {@code senderBytes}, in heap that the groups leave free
  */
-public record TableQuota(long trashBytes, long senderBytes, long keys) {
+public record TableQuota(long trashBytes, long senderBytes, long keys, long borrowedBytes) {
     /** The quota for log entries that do not specify one. */
-    public static final TableQuota UNLIMITED = new TableQuota(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+    public static final TableQuota UNLIMITED =
+            new TableQuota(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
+
+    /** Creates a quota under which senders borrow no memory. */
+    public TableQuota(long trashBytes, long senderBytes, long keys) {
+        this(trashBytes, senderBytes, keys, 0);
+    }
+
+    public long senderBytesMax() {
+        return Math.max(senderBytes, borrowedBytes);
+    }
+
+    /**
+     * Returns the limits of the sender table.
+     *
+     * @param flagBytes the value of {@code --otlp.sender-memory}
+     */
+    public SenderLimits senderLimits(long flagBytes, long nowNanos) {
+        long reservedBytes = Math.min(flagBytes, senderBytes);
+        return new SenderLimits(reservedBytes, Math.max(reservedBytes, borrowedBytes), nowNanos);
+    }
 
     /** Returns a quota with the lower of the two limits for each table. */
     public TableQuota min(TableQuota other) {
         return new TableQuota(
                 Math.min(trashBytes, other.trashBytes),
                 Math.min(senderBytes, other.senderBytes),
-                Math.min(keys, other.keys));
-    }
-
-    /** Returns whether no limit exceeds the corresponding limit of {@code other}. */
-    public boolean fitsInto(TableQuota other) {
-        return min(other).equals(this);
+                Math.min(keys, other.keys),
+                Math.min(borrowedBytes, other.borrowedBytes));
     }
 }

@@ -20,11 +20,22 @@ public final class TypeConflictMessage {
     private TypeConflictMessage() {}
 
     public static String format(MetricFamily pushed, @Nullable GroupingKey otherGroup, MetricType otherType) {
+        return describePush(pushed, otherType) + ", and group " + otherGroup + " holds it as "
+                + otherType.lowerCaseName();
+    }
+
+    /** Names no group, because the name keeps its type in other groups after the exporting one is deleted. */
+    public static String formatForExport(MetricFamily pushed, MetricType exportedType) {
+        return describePush(pushed, exportedType) + ", but OTLP exports have made this name a "
+                + exportedType.lowerCaseName()
+                + "; rename one of the two, or delete the metric from all groups if that sender is gone";
+    }
+
+    private static String describePush(MetricFamily pushed, MetricType otherType) {
         MetricCursor first = pushed.cursor();
         first.nextMetric();
         return "collected metric \"" + pushed.name() + "\" " + Label.format(first.labels()) + " is not a "
-                + otherType.name() + ": it is pushed as " + pushed.type().lowerCaseName() + ", and group " + otherGroup
-                + " holds it as " + otherType.lowerCaseName();
+                + otherType.name() + ": it is pushed as " + pushed.type().lowerCaseName();
     }
 
     /** Rewords any type conflict in a failure reason for display, and leaves other text unchanged. */

@@ -167,6 +167,19 @@ public final class EntryFormat {
     }
 
     /**
+     * Returns whether each family records its origin, so that a push neither removes nor overwrites exported totals. In
+     * older entries, a PUT replaces the whole group.
+     */
+    public boolean recordsFamilyOrigins() {
+        return number >= LogFormat.LASTING_RUNS;
+    }
+
+    /** Returns whether the origins of the view's families must be inferred, because no earlier entry recorded them. */
+    public boolean needsFamilyOrigins(StateView view) {
+        return recordsFamilyOrigins() && view.logFormat() < LogFormat.LASTING_RUNS;
+    }
+
+    /**
      * Returns whether an export's metrics are stored in name order. In older entries, a metric can hide another that
      * the same export has just stored.
      */
@@ -302,6 +315,14 @@ public final class EntryFormat {
     }
 
     /**
+     * Returns whether only a pushed summary without quantiles is converted to the type of an export. Older entries also
+     * drop quantiles, or convert other groups' totals.
+     */
+    public boolean convertsOnlyWithoutLoss() {
+        return number >= LogFormat.LASTING_RUNS;
+    }
+
+    /**
      * Returns whether undoing a deletion merges groups as a backup import does, and both restore ping settings. Older
      * entries skip a group that was pushed again.
      */
@@ -382,6 +403,21 @@ public final class EntryFormat {
         return number >= LogFormat.LASTING_RUNS;
     }
 
+    /**
+     * Returns whether the trash keeps each deletion of totals. In older entries, a group's next deletion discards them.
+     */
+    public boolean keepsEachDeletionOfTotals() {
+        return number >= LogFormat.LASTING_RUNS;
+    }
+
+    /**
+     * Returns whether an import is rejected if it would lose counts. Older entries keep only the later of the imported
+     * and the local totals.
+     */
+    public boolean rejectsImportsThatLoseCounts() {
+        return number >= LogFormat.LASTING_RUNS;
+    }
+
     /** Returns whether a ping's unreadable result and invalid schedule are stored. Older entries ignore both. */
     public boolean recordsPingMistakes() {
         return number >= LogFormat.LASTING_RUNS;
@@ -394,6 +430,14 @@ public final class EntryFormat {
 
     /** Returns whether an OTLP process's run records when its values last changed. */
     public boolean recordsProcessProgress() {
+        return number >= LogFormat.LASTING_RUNS;
+    }
+
+    /**
+     * Returns whether exports are added up by {@code ProcessTotals}, and senders that keep exporting are never evicted.
+     * Older entries use {@code LogFormat12Totals}, and evict the oldest senders.
+     */
+    public boolean remembersEachWriter() {
         return number >= LogFormat.LASTING_RUNS;
     }
 

@@ -5,6 +5,7 @@ import dev.quorumgate.common.tree.TreePath;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.state.command.FamilyOrigin;
 import dev.quorumgate.state.command.PushTimeGauges;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.runs.RunHistory;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -265,7 +267,8 @@ public final class GroupsDelta {
     }
 
     /**
-     * Adds or replaces a group, and updates its families.
+     * Adds or replaces a group, and updates its families. A family that was exported stays so, because the written
+     * values may derive from it.
      *
      * @param group the group, still with its families from before the change
      * @param written the families to add or replace, sorted by name; their {@link GroupFamily#createdSequence} is
@@ -273,6 +276,16 @@ public final class GroupsDelta {
      * @param removed the sorted names of the families to remove, none of which is in {@code written}
      */
     public void write(Group group, List<GroupFamily> written, List<String> removed, long sequence) {
+        write(group, written, removed, sequence, /* keepsOrigins= */ true);
+    }
+
+    /** Like {@link #write}, for pushed families that owe nothing to the families that they replace. */
+    public void overwrite(Group group, List<GroupFamily> written, List<String> removed, long sequence) {
+        write(group, written, removed, sequence, /* keepsOrigins= */ false);
+    }
+
+    private void write(
+            Group group, List<GroupFamily> written, List<String> removed, long sequence, boolean keepsOrigins) {
         GroupingKey key = group.key();
         long seriesBefore = seriesCount + (group(key) == null ? PushTimeGauges.SERIES_PER_GROUP : 0);
         work.spendExempt(
@@ -280,11 +293,20 @@ public final class GroupsDelta {
                 group.families().workToUnpack());
         @Nullable GroupFamily[] old = new GroupFamily[written.size()];
         List<GroupFamily> next = new ArrayList<>(written.size());
+        boolean hasExports = group.hasExports();
         for (int i = 0; i < old.length; i++) {
             old[i] = group.families().get(written.get(i).name());
-            next.add(toStoredFamily(old[i], written.get(i), sequence));
+            FamilyOrigin origin = resolveOrigin(keepsOrigins ? old[i] : null, written.get(i));
+            next.add(toStoredFamily(old[i], written.get(i), sequence).with(origin));
+            hasExports |= origin.isExport();
         }
-        putGroup(group.with(group.families().with(next, removed)));
+        GroupFamilies families = group.families().with(next, removed);
+        if (hasExports && losesExport(group, next, removed)) {
+            work.spendExempt(families.size(), families.workToUnpack());
+            hasExports = families.toList().stream()
+                    .anyMatch(family -> family.origin().isExport());
+        }
+        putGroup(group.toBuilder().families(families).hasExports(hasExports).build());
         for (String name : removed) {
             removeFamily(key, Objects.requireNonNull(group.families().get(name)));
         }
@@ -294,6 +316,31 @@ public final class GroupsDelta {
             nameIndex.put(key, old[i], next.get(i), sequence);
         }
         updateRuleUsage(key, 0, seriesCount - seriesBefore);
+    }
+
+    /** Returns whether a write removes an exported family, or replaces it with a pushed one. */
+    private static boolean losesExport(Group group, List<GroupFamily> written, List<String> removed) {
+        return Stream.concat(
+                        removed.stream(),
+                        written.stream()
+                                .filter(family -> !family.origin().isExport())
+                                .map(GroupFamily::name))
+                .flatMap(name -> Stream.ofNullable(group.families().get(name)))
+                .anyMatch(family -> family.origin().isExport());
+    }
+
+    private FamilyOrigin resolveOrigin(@Nullable GroupFamily old, GroupFamily written) {
+        if (!format.recordsFamilyOrigins()) {
+            return FamilyOrigin.PUSH;
+        }
+        return old == null ? written.origin() : written.origin().combine(old.origin());
+    }
+
+    /** Replaces all families of a stored group with copies that differ only in their origins. Charges no work. */
+    public void setOrigins(Group group, List<GroupFamily> families) {
+        group.families().toList().forEach(old -> updateHashAndSeriesCount(group.key(), old, null));
+        families.forEach(next -> updateHashAndSeriesCount(group.key(), null, next));
+        byKey = byKey.with(group.key(), group.with(GroupFamilies.of(families)));
     }
 
     /**

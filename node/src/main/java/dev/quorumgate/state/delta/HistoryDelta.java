@@ -16,6 +16,7 @@ import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.runs.RunIntervals;
+import dev.quorumgate.state.senders.SenderLimits;
 import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.view.AppliedBatches;
 import dev.quorumgate.state.view.DeletedGroup;
@@ -90,14 +91,30 @@ public final class HistoryDelta {
             work.spend(KEY_STEPS, 0);
             history = history.with(history.idempotencyKeys().withoutOldest());
         }
-        while (history.senders().bytes() > quota.senderBytes() && !work.hasUsedUnits(3 * EVICTION_STEPS_MAX)) {
+        long senderBytesMax = format.remembersEachWriter() ? quota.senderBytesMax() : quota.senderBytes();
+        while (history.senders().bytes() > senderBytesMax && !work.hasUsedUnits(3 * EVICTION_STEPS_MAX)) {
             work.spend(SendersDelta.estimateEvictionCost(history.senders()), 0);
-            history = history.with(evictOneSender(history.senders()));
+            Optional<Senders> smaller = evictOneSender(history.senders(), Long.MAX_VALUE);
+            if (smaller.isEmpty()) {
+                return;
+            }
+            history = history.with(smaller.get());
         }
     }
 
-    Senders evictOneSender(Senders senders) {
-        return senders.evictOne(timeNanos, format.supportsProcessTracking());
+    /** Returns the senders after the next eviction, or empty if none is due. See {@link TableQuota#senderLimits}. */
+    Optional<Senders> evictOneSender(Senders senders, long flagBytes) {
+        SenderLimits limits = quota.senderLimits(flagBytes, timeNanos);
+        if (format.remembersEachWriter()) {
+            return limits.evictOne(senders);
+        }
+        return senders.bytes() > limits.reservedBytes()
+                ? Optional.of(senders.evictOldest(timeNanos, format.supportsProcessTracking()))
+                : Optional.empty();
+    }
+
+    EntryFormat format() {
+        return format;
     }
 
     public TableQuota quota() {
@@ -305,7 +322,12 @@ public final class HistoryDelta {
      * @param sequence the sequence number to store as {@link ImportedKeys.Entry#sequence}
      */
     public void recordImport(GroupingKey key, long sequence) {
-        recordImport(key, new ImportedKeys.Entry(deletedAtNanos(key), sequence));
+        recordImport(key, sequence, findImportRecord(key).version());
+    }
+
+    /** Records an import that copied the given version of the source's group. */
+    public void recordImport(GroupingKey key, long sequence, ImportedKeys.SourceVersion version) {
+        recordImport(key, new ImportedKeys.Entry(deletedAtNanos(key), sequence, version));
     }
 
     private void recordImport(GroupingKey key, ImportedKeys.Entry entry) {
@@ -328,8 +350,10 @@ public final class HistoryDelta {
     /** Records the deletion or expiry time of an imported group, and clears the group's refused push. */
     public void recordDeletion(GroupingKey key) {
         if (history.imports().byKeyHash().get(key.hash64()) != null) {
-            recordImport(
-                    key, new ImportedKeys.Entry(timeNanos, findImportRecord(key).sequence()));
+            ImportedKeys.Entry record = findImportRecord(key);
+            ImportedKeys.SourceVersion version =
+                    format.rejectsImportsThatLoseCounts() ? ImportedKeys.SourceVersion.DELETED : record.version();
+            recordImport(key, new ImportedKeys.Entry(timeNanos, record.sequence(), version));
         }
         clearRefusal(key);
     }
@@ -379,7 +403,7 @@ public final class HistoryDelta {
             if (!expectedJobs(groups.rules().document()).contains(job)
                     && !history.runCounters().forJob(job).settings().expectsRuns()
                     && !StateView.hasJob(groups.byKey(), job)
-                    && !StateView.hasJob(history.trash().byKey(), job)
+                    && !history.trash().hasJob(job)
                     && history.tombstones().tombstonesForJob(job).stream().noneMatch(this::keepsJobHistory)) {
                 history = history.withoutJob(job).with(history.runCounters().with(job, JobRunCounters.EMPTY));
             }

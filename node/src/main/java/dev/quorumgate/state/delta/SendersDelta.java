@@ -4,14 +4,19 @@ import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.senders.Row;
 import dev.quorumgate.state.senders.Sender;
 import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.senders.StreamValues;
 import dev.quorumgate.state.view.EntryWorkLimiter;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +36,8 @@ public final class SendersDelta {
     /** The number of bytes that each export frees beyond what it adds, after the quota was lowered. */
     private static final long EXTRA_FREED_BYTES = 16 << 10;
 
+    private static final long INTERVAL_SECONDS_MAX = Duration.ofDays(1).toSeconds();
+
     private final HistoryDelta history;
     private final EntryWorkLimiter work;
     private final int partition;
@@ -40,25 +47,45 @@ public final class SendersDelta {
     /** The senders used by the current attempt to store data points. */
     private final SortedMap<Long, MutableRow> pending = new TreeMap<>();
 
-    private final List<Long> removedIds = new ArrayList<>();
+    private final SortedSet<Long> removedIds = new TreeSet<>();
     private long skippedPoints;
     private long pendingSkippedPoints;
+    private int inheritedInterval;
+
+    /** Whether the first value of an unknown stream may already have been counted, before its sender was evicted. */
+    public enum Eviction {
+        NONE,
+        /** The value adds nothing, but later deltas count from it. */
+        POSSIBLE,
+        /** A higher value may have been counted, so this one cannot be the baseline. */
+        DELAYED
+    }
 
     /** A row of the sender table, with the committed and pending changes of the current export. */
-    public static final class MutableRow {
+    public static final class MutableRow implements Row {
         private final Sender original;
         private final SortedMap<Long, byte[]> committed = new TreeMap<>();
         private final SortedMap<Long, byte[]> pending = new TreeMap<>();
         private boolean isUsed;
+        private boolean isMetadata;
+        private int intervalMin;
 
         private MutableRow(Sender original) {
             this.original = original;
         }
 
+        /** Protects the row from eviction as if a process exported at this interval. */
+        public MutableRow expectUseEvery(int seconds) {
+            intervalMin = seconds;
+            return this;
+        }
+
+        @Override
         public void put(long key, byte[] value) {
             pending.put(key, value);
         }
 
+        @Override
         public byte @Nullable [] get(long key) {
             byte[] changed = pending.getOrDefault(key, committed.get(key));
             return changed != null ? changed : original.values().get(key);
@@ -105,17 +132,78 @@ public final class SendersDelta {
      * @param evictedNanos the time of the process's last export before its eviction, or 0 if it was never evicted
      */
     public boolean baselineIfEvicted(StreamIds stream, Metric value, long evictedNanos) {
-        if (!openSenderRow(stream).original.mayHaveBeenEvicted() && stream.startNanos() > evictedNanos) {
-            return false;
-        }
-        if (stream.timeNanos()
-                > Math.max(
-                        Math.max(evictedNanos, tombstoneSeenNanos(stream.sender())),
-                        history.senders().exportWatermarkNanos(partition))) {
+        Eviction eviction = checkEviction(stream, value, evictedNanos);
+        if (eviction == Eviction.POSSIBLE) {
             putLastValue(stream, value);
         }
+        return eviction != Eviction.NONE;
+    }
+
+    /** Classifies the first value of an unknown stream, and counts it as skipped. See {@link #baselineIfEvicted}. */
+    public Eviction checkEviction(StreamIds stream, Metric value, long evictedNanos) {
+        if (!openSenderRow(stream).original.mayHaveBeenEvicted() && stream.startNanos() > evictedNanos) {
+            return Eviction.NONE;
+        }
+        long lastExportNanos = Math.max(
+                Math.max(evictedNanos, tombstoneSeenNanos(stream.sender())),
+                history.senders().exportWatermarkNanos(partition));
         pendingSkippedPoints += CumulativeToDelta.hasPositiveCount(value) ? 1 : 0;
-        return true;
+        return stream.timeNanos() > lastExportNanos ? Eviction.POSSIBLE : Eviction.DELAYED;
+    }
+
+    /** Charges the work of decoding one value. The size limits of commands and rows bound this work. */
+    public void chargeForDecoding(long bytes) {
+        work.spendExempt(EntryWorkLimiter.Kind.SENDERS, (POINT_STEPS + 2 * bytes / DECODED_BYTES_PER_STEP) / 2, 0);
+    }
+
+    /**
+     * Gives the rows of this export the interval of their process.
+     *
+     * @param processRowIds the rows in which the process may be stored
+     * @param evictedNanos the time of the process's last export, if it was evicted since, or else 0
+     */
+    public void inheritInterval(List<Long> processRowIds, long evictedNanos) {
+        inheritedInterval = evictedNanos == 0 ? 0 : nextInterval(1, evictedNanos);
+        for (long id : processRowIds) {
+            Sender row = history.senders().byId().get(id);
+            if (row != null) {
+                inheritedInterval = Math.max(inheritedInterval, nextInterval(row.intervalSeconds(), row.seenNanos()));
+            }
+        }
+    }
+
+    /**
+     * Returns a row's interval after this export. Exports within one second of the clock count as one, as a flush and the
+     * shutdown after it nearly always do, whereas a process that keeps exporting soon reaches the next second.
+     */
+    private int nextInterval(int interval, long seenNanos) {
+        long gap = Math.min(
+                TimeUnit.NANOSECONDS.toSeconds(timeNanos) - TimeUnit.NANOSECONDS.toSeconds(seenNanos),
+                INTERVAL_SECONDS_MAX);
+        return gap <= 0 ? interval : (int) Math.max(gap, interval / 2);
+    }
+
+    private int intervalOf(MutableRow row) {
+        if (!history.format().remembersEachWriter()) {
+            return 0;
+        }
+        Sender before = history.senders().byId().get(row.original.id());
+        if (row.isMetadata) {
+            // Many short processes may share such a row, which does not make any of them a repeating sender.
+            int interval = before == null ? 0 : before.intervalSeconds();
+            return Math.max(
+                    row.intervalMin, inheritedInterval == 0 ? interval : Math.max(inheritedInterval, interval / 2));
+        }
+        if (before != null) {
+            return nextInterval(before.intervalSeconds(), before.seenNanos());
+        }
+        long evictedNanos = row.original.mayHaveBeenEvicted() ? tombstoneSeenNanos(row.original.id()) : 0;
+        return evictedNanos == 0 ? inheritedInterval : nextInterval(1, evictedNanos);
+    }
+
+    /** Returns whether the senders that keep exporting leave no room for another. */
+    public boolean isFull(long bytesMax) {
+        return history.quota().senderLimits(bytesMax, timeNanos).isFull(history.senders());
     }
 
     /**
@@ -153,8 +241,9 @@ public final class SendersDelta {
                     : existing.values();
             work.spendExempt(
                     EntryWorkLimiter.Kind.SENDERS, SENDER_STEPS + values.size() / 4, 3L * values.packedBytes().length);
-            return new MutableRow(new Sender(id, partition, startNanos, timeNanos, false, values));
+            return new MutableRow(new Sender(id, partition, startNanos, timeNanos, false, 0, values));
         });
+        row.isMetadata = true;
         pending.put(id, row);
         return row;
     }
@@ -163,7 +252,8 @@ public final class SendersDelta {
         removedIds.add(id);
     }
 
-    private MutableRow openSenderRow(StreamIds stream) {
+    /** Opens the row that holds a stream's values. */
+    public MutableRow openSenderRow(StreamIds stream) {
         MutableRow sender = senders.computeIfAbsent(stream.sender(), any -> loadOrCreateRow(stream));
         pending.put(stream.sender(), sender);
         return sender;
@@ -186,6 +276,7 @@ public final class SendersDelta {
                                 timeNanos,
                                 history.senders().mayHaveEvicted(partition, stream, timeNanos)
                                         || tombstoneSeenNanos(stream.sender()) != 0,
+                                0,
                                 StreamValues.NONE));
     }
 
@@ -226,17 +317,21 @@ public final class SendersDelta {
                         old.startNanos(),
                         timeNanos,
                         old.mayHaveBeenEvicted(),
+                        intervalOf(sender),
                         old.values().with(sender.committed)));
             }
         }
         if (exportId != 0) {
             work.spendExempt(EntryWorkLimiter.Kind.SENDERS, SENDER_STEPS, 0);
-            next = next.with(new Sender(exportId, partition, 0, timeNanos, false, StreamValues.NONE));
+            next = next.with(new Sender(exportId, partition, 0, timeNanos, false, 0, StreamValues.NONE));
         }
-        long quota = Math.min(bytesMax, history.quota().senderBytes());
-        while (next.bytes() > Math.max(quota, Math.max(0, bytesBefore - EXTRA_FREED_BYTES))) {
+        while (next.bytes() > bytesBefore - EXTRA_FREED_BYTES) {
             long bytes = next.bytes();
-            next = history.evictOneSender(next);
+            Optional<Senders> smaller = history.evictOneSender(next, bytesMax);
+            if (smaller.isEmpty()) {
+                break;
+            }
+            next = smaller.get();
             work.spendExempt(EntryWorkLimiter.Kind.SENDERS, estimateEvictionCost(next), bytes - next.bytes());
         }
         history.setSenders(next);

@@ -1,6 +1,7 @@
 package dev.quorumgate.state.delta;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.Group;
@@ -11,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The mutable working copy of the {@link Trash} while a batch is applied. Not thread-safe. */
@@ -61,6 +63,30 @@ public final class TrashDelta {
         return deleted == null || deleted.isExpired(timeNanos) ? null : deleted;
     }
 
+    /** Returns the group as the given deletion removed it, or null if it cannot be restored. */
+    public @Nullable DeletedGroup findGroup(GroupingKey key, long deletion) {
+        DeletedGroup earlier = trash.earlier().get(new Trash.Id(key, deletion));
+        DeletedGroup deleted = earlier == null ? trash.byKey().get(key) : earlier;
+        return deleted == null || deleted.deletion() != deletion || deleted.isExpired(timeNanos) ? null : deleted;
+    }
+
+    /** Returns the IDs of the deletions that hold a version of the group, oldest first. */
+    public List<Long> findGroupDeletions(GroupingKey key) {
+        return Stream.concat(
+                        trash
+                                .earlier()
+                                .valuesFrom(new Trash.Id(key, 0), id -> id.key().equals(key))
+                                .stream(),
+                        Stream.ofNullable(findGroup(key)))
+                .map(DeletedGroup::deletion)
+                .toList();
+    }
+
+    /** Returns whether the group was deleted again after this deletion. */
+    public boolean isEarlier(DeletedGroup deleted) {
+        return trash.isEarlier(deleted);
+    }
+
     /** Returns the series that a deletion removed from the given group, or null if they cannot be restored. */
     public @Nullable DeletedGroup findDeletedSeries(GroupingKey key, long deletion) {
         DeletedGroup deleted = findDeletedSeries(deletion);
@@ -90,6 +116,10 @@ public final class TrashDelta {
         // The metrics of an expired group have the same push time, so they move to this deletion.
         Group kept = wouldLoseMetrics ? Objects.requireNonNull(earlier).group() : group;
         Optional.ofNullable(trash.byKey().get(group.key())).ifPresent(this::remove);
+        if (earlier != null && earlier.deletion() != deletion && wouldLoseTotals(earlier.group(), kept)) {
+            chargeGroupWork(earlier.group());
+            trash = trash.withEarlier(earlier);
+        }
         chargeGroupWork(kept);
         DeletedGroup deleted = new DeletedGroup(kept, deletion, timeNanos, undoState);
         boolean fits = deleted.bytes() <= availableBytesFor(deletion);
@@ -99,6 +129,20 @@ public final class TrashDelta {
             onEvicted.accept(group.key());
         }
         return fits;
+    }
+
+    /**
+     * Returns whether a group in the trash holds totals that the group's next version does not take over. Other groups
+     * are replaced, so that a job that deletes its group after each run does not fill the trash.
+     */
+    @SuppressWarnings("ReferenceEquality") // equal values may be different counts
+    private boolean wouldLoseTotals(Group trashed, Group next) {
+        return format.keepsEachDeletionOfTotals()
+                && trashed.families() != next.families()
+                && !trashed.familyNames().stream().allMatch(PingGauges::isPingGauge)
+                && (trashed.hasExports()
+                        || (groups.checkKeyLength(trashed.key()).isEmpty()
+                                && groups.aggregationOf(trashed.key()).isPresent()));
     }
 
     /** Adds deleted series, replacing any series stored for the same deletion. Returns false if they do not fit. */
@@ -127,7 +171,11 @@ public final class TrashDelta {
     /** Replaces a deleted group or a series deletion with the portion that remains in the trash. */
     public void replaceWithRemainder(DeletedGroup remainder) {
         chargeGroupWork(remainder.group());
-        trash = trash.series().get(remainder.deletion()) == null ? trash.with(remainder) : trash.withSeries(remainder);
+        if (trash.series().get(remainder.deletion()) != null) {
+            trash = trash.withSeries(remainder);
+        } else {
+            trash = trash.isEarlier(remainder) ? trash.withEarlier(remainder) : trash.with(remainder);
+        }
     }
 
     public void remove(DeletedGroup deleted) {

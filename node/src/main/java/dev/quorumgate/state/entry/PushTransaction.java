@@ -2,6 +2,7 @@ package dev.quorumgate.state.entry;
 
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.FamilyOrigin;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.PushCheck;
@@ -12,12 +13,16 @@ import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Refusal;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Applies one push to a {@link GroupsDelta} and then validates the result, just as the Pushgateway validates the scrape
  * that would follow. An inconsistent push is rolled back.
+ *
+ * <p>A PUT removes only what clients pushed, and no push overwrites an exported total. See {@link FamilyOrigin}.
  */
 public final class PushTransaction {
 
@@ -52,16 +57,25 @@ public final class PushTransaction {
                 written.add(new GroupFamily(family, sequence, pushedAtNanos, delta.renewalNanos()));
             }
         }
-        return apply(written);
+        return apply(written, /* overwrites= */ true);
     }
 
-    /** Applies the push like {@link #apply()}, using families that are already in their stored form. */
+    /** Applies the push like {@link #apply()}, using families that were computed from the stored ones. */
     public @Nullable Refusal apply(List<GroupFamily> written) {
+        return apply(written, /* overwrites= */ false);
+    }
+
+    private @Nullable Refusal apply(List<GroupFamily> written, boolean overwrites) {
         Group old = delta.groupOrEmpty(delta.resolveKey(push.key()), sequence);
+        Refusal refusal = overwrites ? checkKeepsTotals(old) : null;
+        if (refusal != null) {
+            return refusal;
+        }
+        Set<String> exported = findExportsKeptByPut(old, written);
         int stored = old.families().size();
         int limit = entry.format().metricNamesMax(push.families().size());
         if (stored + push.families().size() > limit) {
-            long families = countFamiliesAfterPush(old.families());
+            long families = countFamiliesAfterPush(old.families()) + exported.size();
             if (families > Math.max(limit, stored)) {
                 return new Refusal(
                         Outcome.Cause.TOO_LARGE,
@@ -70,7 +84,47 @@ public final class PushTransaction {
             }
         }
         return new PushCheck(delta, push.checked(), push.limits())
-                .applyOrRollBack(old.key(), () -> replaceGroup(old, written));
+                .applyOrRollBack(old.key(), () -> replaceGroup(old, written, exported, overwrites));
+    }
+
+    private boolean hasExportedFamilies(Group group) {
+        return group.hasExports() && entry.format().recordsFamilyOrigins();
+    }
+
+    /** Returns the reason for rejecting a push that would replace or remove an exported total, or null. */
+    private @Nullable Refusal checkKeepsTotals(Group old) {
+        if (!hasExportedFamilies(old)) {
+            return null;
+        }
+        for (MetricFamily family : push.families()) {
+            GroupFamily stored = old.families().get(family.name());
+            if (stored != null
+                    && stored.origin() == FamilyOrigin.EXPORTED_TOTAL
+                    && (family.metricCount() > 0 || push.scope() == Command.Scope.NAMED_FAMILIES)) {
+                return new Refusal(
+                        Outcome.Cause.INCONSISTENT,
+                        "the push would overwrite \"" + family.name() + "\", which is a total of OTLP exports in this"
+                                + " group; rename the metric, push to another group, or delete the metric first."
+                                + " To add pushes to the total, set 'aggregate: true' in a rule");
+            }
+        }
+        return null;
+    }
+
+    /** Returns the names of the exported families that are missing from a PUT. */
+    private Set<String> findExportsKeptByPut(Group old, List<GroupFamily> written) {
+        if (push.scope() != Command.Scope.GROUP || !hasExportedFamilies(old)) {
+            return Set.of();
+        }
+        entry.workMeter().spendExempt(old.families().size(), old.families().workToUnpack());
+        Set<String> names = new HashSet<>();
+        for (GroupFamily family : old.families().toList()) {
+            if (family.origin().isExport()) {
+                names.add(family.name());
+            }
+        }
+        written.forEach(family -> names.remove(family.name()));
+        return names;
     }
 
     private long countFamiliesAfterPush(GroupFamilies stored) {
@@ -83,19 +137,28 @@ public final class PushTransaction {
         return families;
     }
 
-    private void replaceGroup(Group old, List<GroupFamily> written) {
+    private void replaceGroup(Group old, List<GroupFamily> written, Set<String> exported, boolean overwrites) {
         Group.Builder next = old.toBuilder()
-                .recordPush(entry.format().supportsMultiEntryDeletion() ? sequence : 0, pushedAtNanos)
+                .recordPush(
+                        entry.format().supportsMultiEntryDeletion() ? sequence : 0,
+                        // An import may be older than the exports that it leaves in place.
+                        exported.isEmpty() ? pushedAtNanos : Math.max(pushedAtNanos, old.pushTimeNanos()))
                 .failure(selectLastFailure(old))
                 .runIntervals(computeRunIntervals(old))
                 .renewedNanos(delta.rules().renewalTimeNanos());
+        List<String> removed;
         if (push.scope() == Command.Scope.GROUP) {
             entry.workMeter().spendExempt(old.families().size() / 2, 0);
             // Only a PUT records its source, because several sources may legitimately POST to one group.
-            next.sources(old.sources().with(push.source())).hasExports(false);
-            delta.write(next.build(), written, findNamesRemovedByPut(old, written), sequence);
+            next.sources(old.sources().with(push.source())).hasExports(!exported.isEmpty());
+            removed = findNamesRemovedByPut(old, written, exported);
         } else {
-            delta.write(next.build(), written, findNamesRemovedByPost(old.families()), sequence);
+            removed = findNamesRemovedByPost(old.families());
+        }
+        if (overwrites) {
+            delta.overwrite(next.build(), written, removed, sequence);
+        } else {
+            delta.write(next.build(), written, removed, sequence);
         }
     }
 
@@ -113,9 +176,10 @@ public final class PushTransaction {
                 : before.withRun(entry.timeNanos());
     }
 
-    /** Returns the names of the stored families that are missing from a PUT, except the gauges set by pings. */
-    private static List<String> findNamesRemovedByPut(Group old, List<GroupFamily> written) {
+    /** Returns the names of the stored families that are missing from a PUT, except those set by exports or pings. */
+    private static List<String> findNamesRemovedByPut(Group old, List<GroupFamily> written, Set<String> exported) {
         List<String> others = old.families().namesExcept(written);
+        others.removeAll(exported);
         return old.runs().isEmpty()
                 ? others
                 : others.stream().filter(name -> !PingGauges.isPingGauge(name)).toList();

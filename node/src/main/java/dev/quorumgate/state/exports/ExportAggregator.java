@@ -12,6 +12,9 @@ import org.jspecify.annotations.Nullable;
  * the totals.
  */
 interface ExportAggregator {
+    /** Returns false if the cluster has no memory for the export's process, which must then retry. */
+    boolean isAdmitted();
+
     /** Returns the stored family with the slice's data points added. The result may have no series. */
     GroupFamily add(@Nullable GroupFamily stored, ExportSlice slice) throws NotAddableException;
 

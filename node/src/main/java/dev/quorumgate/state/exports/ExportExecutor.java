@@ -9,6 +9,7 @@ import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.FamilyOrigin;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.delta.SendersDelta;
@@ -99,6 +100,9 @@ public final class ExportExecutor {
     }
 
     private Outcome apply() {
+        if (!aggregator.isAdmitted()) {
+            return new Outcome.SendersFull();
+        }
         families.forEach(family -> entry.workMeter().raiseLimitFor(family, true));
         List<Command.Points> metrics = new ArrayList<>(export.metrics());
         if (entry.format().sortsExportedMetrics()) {
@@ -189,7 +193,11 @@ public final class ExportExecutor {
             for (ExportSlice slice : slices) {
                 String name = slice.metric().family().name();
                 GroupFamily before = written.containsKey(name) ? written.get(name) : delta.family(key, name);
-                written.put(name, aggregator.add(before, slice));
+                written.put(
+                        name,
+                        aggregator
+                                .add(before, slice)
+                                .with(FamilyOrigin.ofExport(slice.metric().temporality())));
             }
         } catch (NotAddableException e) {
             return Refusal.from(e);

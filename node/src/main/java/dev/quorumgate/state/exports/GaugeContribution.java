@@ -6,7 +6,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value that one series of one process contributes to a gauge that is summed across processes.
+ * The value that one series of one process contributes to a gauge that is summed across processes, up to log
+ * format 12.
  *
  * @param timeNanos the timestamp of a log entry with an export from the process
  * @param run the {@link GaugeRun.Owner#run} whose exports renew the contribution, or 0 if only resending the series

@@ -26,14 +26,23 @@ public record GaugeSumRecount(EntryContext entry, GroupingKey key) {
         SeriesTree series = totals.toSeriesTree(stored);
         SeriesTree found = series.intersect(selected, totals::spendWork);
         MetricFamily current = found.asFamily(stored.metadata());
-        GaugeSums sums = new GaugeSums(new ProcessTables(senders), entry, resolveGaugeMode(current), warning -> {});
+        ProcessTables tables = new ProcessTables(senders);
+        GaugeMode mode = resolveGaugeMode(current);
+        String name = stored.name();
         MetricFamily.Builder changed = new MetricFamily.Builder();
         for (MetricCursor sum = current.cursor(); sum.nextMetric(); ) {
-            changed.add(
-                    sum,
-                    gauges.hasStaleContribution(stored.name(), sum, entry.timeNanos())
-                            ? sums.recomputeSum(stored.name(), sum.labels(), new TreeMap<>())
-                            : sum.value());
+            byte[] value = sum.value();
+            if (!entry.format().remembersEachWriter()) {
+                value = gauges.hasStaleContribution(name, sum, entry.timeNanos())
+                        ? new LogFormat12GaugeSums(tables, entry, mode, warning -> {})
+                                .recomputeSum(name, sum.labels(), new TreeMap<>())
+                        : value;
+            } else if (gauges.isRecounted(key, stored, mode)
+                    && gauges.needsRecount(name, sum, mode, entry.timeNanos())) {
+                value = CurrentPoints.storeSum(
+                        tables, tables.openSum(name, sum.labels(), mode, entry.timeNanos()), mode);
+            }
+            changed.add(sum, value);
         }
         senders.commitOrDiscard(true);
         senders.flush(0, Long.MAX_VALUE);

@@ -3,8 +3,8 @@ package dev.quorumgate.state.exports;
 import java.nio.ByteBuffer;
 
 /**
- * Identifies the last export that wrote a gauge whose mode removes series. Two sentinel values mark gauges that are, or
- * were, totals of deltas.
+ * Identifies the last export that wrote a gauge whose mode removes series. Sentinel values mark gauges that are, or
+ * were, sums.
  *
  * @param run the {@link KnownProcess#runSequence}, or {@link GaugeRun#startNanos} in the {@code last_run} mode
  * @param timeNanos the export's timestamp, which all its chunks share
@@ -15,6 +15,9 @@ record GaugeWrite(long run, long timeNanos) {
 
     /** Marks a gauge that was a total of deltas, and is now a last-value metric. */
     static final GaugeWrite SET = new GaugeWrite(0, 1);
+
+    /** Marks a gauge that is the sum of up-down counters. */
+    static final GaugeWrite UP_DOWN = new GaugeWrite(0, 2);
 
     static GaugeWrite decode(byte[] encoded) {
         ByteBuffer in = ByteBuffer.wrap(encoded);

@@ -7,13 +7,11 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.Warning;
-import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.Increments;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.entry.EntryContext;
-import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.GroupFamily;
 import java.util.Arrays;
@@ -24,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * Writes the last-value metrics of one OTLP export: its gauges, and the metrics that a rule lists under {@code levels}.
  *
  * @param key the key of the group that holds the totals
- * @param senderBytesMax the export's size limit for the sender table
  */
 record GaugeWriter(
         EntryContext entry,
@@ -34,35 +31,21 @@ record GaugeWriter(
         GaugeRun run,
         ProcessPoints points,
         RunValues runValues,
-        ExportedTotals totals,
-        long senderBytesMax) {
+        ExportedTotals totals) {
 
     /** The work units for looking up how a gauge was last written. Part of the log format. */
-    private static final long LOOKUP_STEPS = 5;
+    static final long LOOKUP_STEPS = 5;
 
-    /** Returns the stored family updated with the given data points. The result may have no series. */
-    GroupFamily write(@Nullable GroupFamily stored, KeyedPoints sent, Temporality temporality)
-            throws NotAddableException {
-        if (entry.format().mergesOnUndo()) {
-            entry.workMeter().spendExempt(EntryWorkLimiter.Kind.SENDERS, LOOKUP_STEPS, 0);
-            if (new ExportedGauges(entry.history().senders())
-                    .isTotalOfDeltas(key, sent.family().name())) {
-                tables.openGaugeWrites(key).put(sent.family().name(), GaugeWrite.SET);
-            }
+    /**
+     * The points of one metric that are to be written.
+     *
+     * @param latest the points that no newer point from the process has superseded
+     * @param complete all points, or empty if the export has only the series that changed
+     */
+    record LastValues(KeyedPoints latest, Optional<MetricSnapshot> complete, GaugeMode mode) {
+        LastValues withLatest(KeyedPoints points) {
+            return new LastValues(points, complete, mode);
         }
-        if (temporality == Temporality.DELTA) {
-            KeyedPoints withSums = new KeyedPoints(ProcessPoints.fillMissingSums(sent.family()), sent.keys());
-            // A delta export contains only the series that changed, so it cannot replace the others.
-            return write(stored, points.accumulateDeltas(withSums, entry.totals()::spendWork), Optional.empty());
-        }
-        KeyedPoints latest = points.acceptLatestGaugePoints(sent, false);
-        boolean hasMissingSeries = latest.keys().size() < sent.keys().size()
-                && totals.findStoredSeries(stored, sent.family()).size()
-                        < sent.family().metricCount();
-        return write(
-                stored,
-                hasMissingSeries ? points.acceptLatestGaugePoints(sent, true) : latest,
-                Optional.of(new MetricSnapshot(sent, !latest.keys().isEmpty())));
     }
 
     /**
@@ -70,27 +53,55 @@ record GaugeWriter(
      *
      * @param isNew false if the export is a retry
      */
-    private record MetricSnapshot(KeyedPoints points, boolean isNew) {}
+    record MetricSnapshot(KeyedPoints points, boolean isNew) {}
 
-    private GroupFamily write(@Nullable GroupFamily stored, KeyedPoints latest, Optional<MetricSnapshot> complete)
+    /** Records that a gauge keeps its last value, if it was a total of deltas so far. */
+    void endTotalOfDeltas(String name) {
+        entry.workMeter().spendExempt(EntryWorkLimiter.Kind.SENDERS, LOOKUP_STEPS, 0);
+        if (new ExportedGauges(entry.history().senders()).isTotalOfDeltas(key, name)) {
+            tables.openGaugeWrites(key).put(name, GaugeWrite.SET);
+        }
+    }
+
+    /** Records the points as their process's last values, and returns those to write. */
+    LastValues selectLastValues(@Nullable GroupFamily stored, KeyedPoints sent, Temporality temporality)
             throws NotAddableException {
+        if (temporality == Temporality.DELTA) {
+            KeyedPoints withSums = new KeyedPoints(ProcessPoints.fillMissingSums(sent.family()), sent.keys());
+            // A delta export contains only the series that changed, so it cannot replace the others.
+            return toLastValues(points.accumulateDeltas(withSums, entry.totals()::spendWork), Optional.empty());
+        }
+        KeyedPoints latest = points.acceptLatestGaugePoints(sent, false);
+        boolean hasMissingSeries = latest.keys().size() < sent.keys().size()
+                && totals.findStoredSeries(stored, sent.family()).size()
+                        < sent.family().metricCount();
+        return toLastValues(
+                hasMissingSeries ? points.acceptLatestGaugePoints(sent, true) : latest,
+                Optional.of(new MetricSnapshot(sent, !latest.keys().isEmpty())));
+    }
+
+    private LastValues toLastValues(KeyedPoints latest, Optional<MetricSnapshot> complete) {
         runValues.add(latest, Temporality.CURRENT);
-        MetricFamily family = latest.family();
-        GaugeMode mode = Increments.gaugeModeOf(family, totals.aggregation(), entry.totals()::spendWork);
-        if (mode.isSum()) {
-            return writeGaugeSums(stored, latest, mode);
-        }
-        if (mode == GaugeMode.LAST_RUN) {
+        return new LastValues(
+                latest,
+                complete,
+                Increments.gaugeModeOf(latest.family(), totals.aggregation(), entry.totals()::spendWork));
+    }
+
+    /** Returns the stored family updated with the values, whose mode must not be a sum. The result may have no series. */
+    GroupFamily write(@Nullable GroupFamily stored, LastValues values) throws NotAddableException {
+        MetricFamily family = values.latest.family();
+        if (values.mode == GaugeMode.LAST_RUN) {
             return writeInLastRunMode(
-                    stored, family, complete.map(MetricSnapshot::isNew).orElse(true));
+                    stored, family, values.complete.map(MetricSnapshot::isNew).orElse(true));
         }
-        if (mode != GaugeMode.REPLACE) {
-            return writeValues(stored, family, mode);
+        if (values.mode != GaugeMode.REPLACE) {
+            return writeValues(stored, family, values.mode);
         }
-        if (complete.isEmpty()) {
+        if (values.complete.isEmpty()) {
             return writeValues(stored, family, GaugeMode.LAST);
         }
-        return replaceAllSeries(stored, complete.get());
+        return replaceAllSeries(stored, values.complete.get());
     }
 
     private GroupFamily replaceAllSeries(@Nullable GroupFamily stored, MetricSnapshot complete)
@@ -135,55 +146,11 @@ record GaugeWriter(
         return writeValues(stored, family, replaces ? GaugeMode.REPLACE : GaugeMode.LAST);
     }
 
-    private GroupFamily writeGaugeSums(@Nullable GroupFamily stored, KeyedPoints latest, GaugeMode mode)
-            throws NotAddableException {
-        if (match.exporter().nameHash() == 0 && match.exporter().keys().byTime() == 0) {
-            totals.warnings()
-                    .accept(new Warning(Warning.Kind.AMBIGUOUS, latest.family().name()));
-        }
-        if (entry.format().warnsOfIncompleteSums() && hasLostContributions(stored, latest.family())) {
-            totals.warnings()
-                    .accept(new Warning(
-                            Warning.Kind.INCOMPLETE_SUM, latest.family().name()));
-        }
-        MetricFamily sums = new GaugeSums(tables, entry, mode, totals.warnings())
-                .updateSums(
-                        run.owner(),
-                        pointKey -> tables.isCumulativeSeries(match.process(), pointKey),
-                        latest,
-                        totals.aggregation());
-        return totals.add(stored, sums, GaugeMode.LAST, Increment.Origin.LEVEL);
-    }
-
-    /**
-     * Returns whether the contributions to one of the sent sums were evicted. A restore or a new rule also leaves values
-     * without contributions, so this requires a sender table that is at least half full.
-     */
-    private boolean hasLostContributions(@Nullable GroupFamily stored, MetricFamily sent) throws NotAddableException {
-        Senders senders = entry.history().senders();
-        if (stored == null
-                || senders.bytes()
-                        < Math.min(senderBytesMax, entry.history().quota().senderBytes()) / 2) {
-            return false;
-        }
-        entry.workMeter().spendExempt(EntryWorkLimiter.Kind.SENDERS, LOOKUP_STEPS * sent.metricCount(), 0);
-        for (MetricCursor sum = totals.findStoredSeries(stored, sent)
-                        .asFamily(stored.metadata())
-                        .cursor();
-                sum.nextMetric(); ) {
-            if (!ProcessTables.hasContributions(senders, sent.name(), sum.labels())
-                    && CumulativeToDelta.decodeValue(sum.value()).getGauge().getValue() != 0) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     /**
      * Stores the data points using the given mode. In the {@code last} mode, a point without a value removes its
      * series.
      */
-    private GroupFamily writeValues(@Nullable GroupFamily stored, MetricFamily family, GaugeMode mode)
+    GroupFamily writeValues(@Nullable GroupFamily stored, MetricFamily family, GaugeMode mode)
             throws NotAddableException {
         MetricFamily.Builder livePoints = new MetricFamily.Builder();
         MetricFamily.Builder endedPoints = new MetricFamily.Builder();

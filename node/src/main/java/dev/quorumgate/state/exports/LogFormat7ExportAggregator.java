@@ -48,6 +48,11 @@ final class LogFormat7ExportAggregator implements ExportAggregator {
     }
 
     @Override
+    public boolean isAdmitted() {
+        return true;
+    }
+
+    @Override
     public GroupFamily add(@Nullable GroupFamily stored, ExportSlice slice) throws NotAddableException {
         return totals.add(
                 stored,

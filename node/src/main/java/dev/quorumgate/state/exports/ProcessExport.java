@@ -2,13 +2,9 @@ package dev.quorumgate.state.exports;
 
 import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.model.MetricFamily;
-import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.Aggregation;
-import dev.quorumgate.metrics.sum.GaugeMode;
-import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.metrics.sum.RestoredTotalsMerger;
 import dev.quorumgate.state.command.Command;
@@ -26,15 +22,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the new totals for an OTLP export that is attributed to a process, and records that process's run.
- * {@link ExportExecutor} stores the totals. Single-use.
+ * Identifies the process that sent an OTLP export, has {@link ProcessTotals} compute the new totals, and records the
+ * process's run. {@link ExportExecutor} stores the totals. Single-use.
  */
 final class ProcessExport implements ExportAggregator {
     private final EntryContext entry;
-    private final ExportedTotals totals;
     private final SendersDelta senders;
     private final Command.Export export;
     private final GroupingKey key;
@@ -44,7 +40,55 @@ final class ProcessExport implements ExportAggregator {
     private final ProcessMatch match;
     private final ProcessPoints points;
     private final RunValues runValues;
-    private final GaugeWriter gaugeWriter;
+    private final PointAdder adder;
+
+    /** Combines a process's data points with the stored series, as a particular log format defines it. */
+    interface PointAdder {
+        /** See {@link ExportAggregator#isAdmitted}. */
+        boolean isAdmitted();
+
+        /**
+         * Returns the stored family with the points added.
+         *
+         * @param sent some or all of the metric's points
+         */
+        GroupFamily add(@Nullable GroupFamily stored, Command.Points metric, KeyedPoints sent)
+                throws NotAddableException;
+    }
+
+    /**
+     * What a {@link PointAdder} knows about the export and its process.
+     *
+     * @param key the key of the group that holds the totals
+     */
+    record Context(
+            EntryContext entry,
+            Command.Export export,
+            GroupingKey key,
+            LastValueMetrics lastValueMetrics,
+            SendersDelta senders,
+            ProcessTables tables,
+            ProcessMatch match,
+            ProcessPoints points,
+            RunValues runValues,
+            GaugeWriter gaugeWriter,
+            ExportedTotals totals) {
+        Consumer<Warning> warnings() {
+            return totals.warnings();
+        }
+
+        /**
+         * Returns whether the run started before its deltas became a last-value metric. Its earlier deltas then exist
+         * only in the total, so it keeps adding.
+         */
+        boolean keepsAdding(@Nullable GroupFamily stored, Command.Points metric) throws NotAddableException {
+            return metric.temporality() == Temporality.DELTA
+                    && !match.startsRun()
+                    && !export.isContinuation()
+                    && stored != null
+                    && RestoredTotalsMerger.hasCreationTime(stored.family());
+        }
+    }
 
     /** Creates an aggregator for the totals in the group {@code key}. */
     ProcessExport(
@@ -57,14 +101,14 @@ final class ProcessExport implements ExportAggregator {
         Rules rules = entry.groups().rules().document();
         SelectorMatcher matcher = entry.groups().matcher();
         this.entry = entry;
-        this.totals = new ExportedTotals(entry, aggregation, this::warn);
+        ExportedTotals totals = new ExportedTotals(entry, aggregation, this::warn);
         this.senders = senders;
         this.export = export;
         this.key = key;
         this.lastValueMetrics = rules.lastValueMetricsOf(export.key(), matcher);
         this.tables = new ProcessTables(senders);
         this.match = ProcessSearch.find(tables, export, caller.sequence(), entry.timeNanos());
-        this.points = new ProcessPoints(entry, senders, tables, match, this::warn);
+        this.points = new ProcessPoints(entry, tables, match, this::warn);
         this.runValues = new RunValues(
                 tables, match.process(), rules.failureConditionsOf(key, matcher), entry.totals()::spendWork);
         GaugeRun run = GaugeRun.fromFirstExport(match);
@@ -73,8 +117,15 @@ final class ProcessExport implements ExportAggregator {
             run = tables.advanceGaugeRun(key, match, hasGauges);
             senders.commitOrDiscard(true); // a rejected metric must not roll this back
         }
-        this.gaugeWriter =
-                new GaugeWriter(entry, key, tables, match, run, points, runValues, totals, export.senderBytesMax());
+        GaugeWriter writer = new GaugeWriter(entry, key, tables, match, run, points, runValues, totals);
+        Context context = new Context(
+                entry, export, key, lastValueMetrics, senders, tables, match, points, runValues, writer, totals);
+        this.adder = entry.format().remembersEachWriter() ? new ProcessTotals(context) : new LogFormat12Totals(context);
+    }
+
+    @Override
+    public boolean isAdmitted() {
+        return adder.isAdmitted();
     }
 
     private void warn(Warning warning) {
@@ -94,47 +145,10 @@ final class ProcessExport implements ExportAggregator {
     @Override
     public GroupFamily add(@Nullable GroupFamily stored, ExportSlice slice) throws NotAddableException {
         KeyedPoints sent = slice.toKeyedPoints();
-        Temporality temporality = slice.metric().temporality();
-        MetricFamily family = sent.family();
         entry.totals()
                 .spendWork(lastValueMetrics.patterns().size()
-                        + (1L + runValues.conditions().size()) * family.metricCount());
-        if (temporality == Temporality.CURRENT) {
-            return gaugeWriter.write(stored, sent, temporality);
-        }
-        if (isLastValueMetric(stored, family, temporality)) {
-            if (entry.format().supportsLastValueOfAnyType()
-                    && lastValueMetrics.isAccidentalMatch(
-                            family.name(), entry.format().matchesHostMetricsByWord())) {
-                warn(new Warning(Warning.Kind.DEFAULT_LEVEL, family.name()));
-            }
-            return gaugeWriter.write(stored, sent, temporality);
-        }
-        if (family.type() == MetricType.GAUGE && entry.format().mergesOnUndo()) {
-            tables.openGaugeWrites(key).put(family.name(), GaugeWrite.ADDED);
-        }
-        runValues.add(sent, temporality);
-        MetricFamily deltas =
-                temporality == Temporality.DELTA ? ProcessPoints.fillMissingSums(family) : points.toDeltas(sent);
-        points.progress().observeDeltas(deltas);
-        return totals.addWithTypeConversion(stored, deltas, GaugeMode.SUM, Increment.Origin.EXPORT);
-    }
-
-    private boolean isLastValueMetric(@Nullable GroupFamily stored, MetricFamily family, Temporality temporality)
-            throws NotAddableException {
-        if (!lastValueMetrics.matches(family.name())) {
-            return false;
-        }
-        if (!entry.format().supportsLastValueOfAnyType()) {
-            return family.type() == MetricType.COUNTER && temporality == Temporality.CUMULATIVE;
-        }
-        // If a run started before the metric became a last-value metric, its earlier deltas exist only in the total, so
-        // that run keeps adding.
-        return temporality == Temporality.CUMULATIVE
-                || match.startsRun()
-                || export.isContinuation()
-                || stored == null
-                || !RestoredTotalsMerger.hasCreationTime(stored.family());
+                        + (1L + runValues.conditions().size()) * sent.family().metricCount());
+        return adder.add(stored, slice.metric(), sent);
     }
 
     /** Records the export's run, process and warnings. */

@@ -10,35 +10,25 @@ import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.proto.client.Metric;
-import dev.quorumgate.state.delta.EntryFormat;
-import dev.quorumgate.state.delta.SendersDelta;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.senders.KnownProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Compares an OTLP export's data points with earlier points from the same process, to convert cumulative values to
- * deltas and to drop outdated gauge values. Single-use.
- */
+/** Compares an OTLP export's data points with earlier points from the same process or its parent. Single-use. */
 final class ProcessPoints {
 
     /** The tolerated clock skew. A data point dated further in the future does not block later points. */
     static final long CLOCK_SKEW_NANOS_MAX = Duration.ofMinutes(5).toNanos();
 
-    private static final long MILLISECOND = 1_000_000;
-
-    private final SendersDelta senders;
     private final ProcessTables tables;
     private final ProcessMatch match;
     private final KnownProcess process;
-    private final EntryFormat format;
     private final long nowNanos;
     private final Consumer<Warning> warnings;
     private final ProcessProgress progress = new ProcessProgress();
@@ -51,14 +41,7 @@ final class ProcessPoints {
 
     private String newestMetricName = "";
 
-    ProcessPoints(
-            EntryContext entry,
-            SendersDelta senders,
-            ProcessTables tables,
-            ProcessMatch match,
-            Consumer<Warning> warnings) {
-        this.format = entry.format();
-        this.senders = senders;
+    ProcessPoints(EntryContext entry, ProcessTables tables, ProcessMatch match, Consumer<Warning> warnings) {
         this.tables = tables;
         this.match = match;
         this.process = match.process();
@@ -86,63 +69,12 @@ final class ProcessPoints {
         return result.build(family.metadata());
     }
 
-    /** Converts cumulative data points to deltas. The delta of a retried or delayed point is zero. */
-    MetricFamily toDeltas(KeyedPoints points) throws NotAddableException {
-        MetricFamily.Builder deltas = new MetricFamily.Builder();
-        MetricCursor point = points.family().cursor();
-
-        for (int i = 0; point.nextMetric(); i++) {
-            deltas.add(
-                    point,
-                    computeDelta(
-                                    points.keys().get(i),
-                                    point.value(),
-                                    points.family().name())
-                            .toByteArray());
+    /** Records a stream whose first value counts in full, for {@link #warnIfStartTimeShifted}. */
+    void recordNewStream(DataPointKey pointKey, Metric value, String name) {
+        if (CumulativeToDelta.hasPositiveCount(value) && (newestStream == null || isNewer(pointKey, newestStream))) {
+            newestStream = pointKey;
+            newestMetricName = name;
         }
-        return deltas.build(points.family().metadata());
-    }
-
-    private Metric computeDelta(DataPointKey pointKey, byte[] fields, String name) throws NotAddableException {
-        Consumer<Warning.Kind> warn = kind -> warnings.accept(new Warning(kind, name));
-        StreamIds stream = resolveStream(pointKey);
-        Metric previous = senders.readLastValue(stream, fields.length);
-        Metric value = CumulativeToDelta.fillMissingSum(
-                CumulativeToDelta.decodeValue(fields),
-                Objects.requireNonNullElse(previous, Metric.getDefaultInstance()));
-        if (previous == null) {
-            if (senders.baselineIfEvicted(stream, value, process.evictedExportNanos())) {
-                return CumulativeToDelta.computeDelta(value, value);
-            }
-            senders.putLastValue(stream, value);
-            Metric inherited = findInheritedValue(pointKey, value, warn);
-            if (inherited != null) {
-                return computeIncrease(inherited, value, warn);
-            }
-            if (CumulativeToDelta.hasPositiveCount(value)
-                    && (newestStream == null || isNewer(pointKey, newestStream))) {
-                newestStream = pointKey;
-                newestMetricName = name;
-            }
-            return value;
-        }
-        if (format.detectsAmbiguousExports()
-                && match.startsRun()
-                && !process.isNamed()
-                && pointKey.startNanos() != 0
-                && pointKey.startNanos() % MILLISECOND == 0) {
-            warn.accept(Warning.Kind.AMBIGUOUS); // another process started this series in the same millisecond
-        }
-        if (CumulativeToDelta.hasHigherCount(value, previous)) {
-            senders.putLastValue(stream, value);
-        } else if (CumulativeToDelta.hasHigherCount(previous, value) && match.isNewerThanStored(pointKey)) {
-            if (pointKey.startNanos() == 0) { // without a start time, only a decrease reveals a restart
-                senders.putLastValue(stream, value);
-                return value;
-            }
-            warn.accept(Warning.Kind.FELL);
-        }
-        return computeIncrease(previous, value, warn);
     }
 
     /**
@@ -180,7 +112,7 @@ final class ProcessPoints {
      * Returns the IDs under which a point's stream is stored. The stream may have been stored before its process was
      * tracked, as in format 7.
      */
-    private StreamIds resolveStream(DataPointKey pointKey) {
+    StreamIds resolveStream(DataPointKey pointKey) {
         StreamIds sentStream = match.exporter().streamIdsOf(pointKey);
         StreamIds processStream = StreamIds.of(process.resource(), process.isNamed(), pointKey);
         return processStream.equals(sentStream) || tables.hasValue(processStream) || !tables.hasValue(sentStream)
@@ -188,41 +120,36 @@ final class ProcessPoints {
                 : sentStream;
     }
 
-    /**
-     * Returns the portion of a stream's first value that this process did not count itself, or null if there is none.
-     */
-    private @Nullable Metric findInheritedValue(DataPointKey pointKey, Metric value, Consumer<Warning.Kind> warn) {
+    /** Returns whether a stream's first value is from before the stream began, so that only later increases count. */
+    boolean predatesStream(DataPointKey pointKey, Metric value, Consumer<Warning.Kind> warn) {
         if (pointKey.startNanos() == pointKey.timeNanos()
                 && match.exporter().has(Trait.MARKS_UNKNOWN_STARTS)
                 && CumulativeToDelta.hasPositiveCount(value)) {
             warn.accept(Warning.Kind.UNKNOWN_START);
-            return value;
+            return true;
         }
-        if (!match.startsRun() && tables.wasLastValueMetric(process, pointKey)) {
-            return value; // a last-value metric until the rules changed
-        }
-        if (process.parent() == 0) {
-            return null;
-        }
-        Optional<Metric> parentValue =
-                tables.findStreamValue(StreamIds.of(process.parent(), process.isNamed(), pointKey));
-        if (parentValue.isEmpty()) {
-            return null;
-        }
-        if (!format.requiresParentPidForFork()) {
-            warn.accept(Warning.Kind.FORKED);
-            return parentValue.get();
-        }
-        // A process never reports less than it inherited, so a zero on either side means that nothing was inherited.
-        if (!CumulativeToDelta.hasPositiveCount(parentValue.get()) || !CumulativeToDelta.hasPositiveCount(value)) {
-            return null;
-        }
-        boolean isProven = match.hasMatchingParentPid() && !CumulativeToDelta.hasHigherCount(parentValue.get(), value);
-        warn.accept(isProven ? Warning.Kind.FORKED : Warning.Kind.SHARED_START);
-        return isProven ? parentValue.get() : null;
+        return !match.startsRun() && tables.wasLastValueMetric(process, pointKey); // until the rules changed
     }
 
-    private static Metric computeIncrease(Metric previous, Metric value, Consumer<Warning.Kind> warn)
+    /** Returns a stream's value in the process from which this one may have been forked. */
+    Optional<Metric> findParentValue(DataPointKey pointKey) {
+        return process.parent() == 0
+                ? Optional.empty()
+                : tables.findStreamValue(StreamIds.of(process.parent(), process.isNamed(), pointKey));
+    }
+
+    /** Returns whether a stream's first value is known to include the value of the process's parent. */
+    boolean isInherited(Metric parentValue, Metric value, Consumer<Warning.Kind> warn) {
+        // A process never reports less than it inherited, so a zero on either side means that nothing was inherited.
+        if (!CumulativeToDelta.hasPositiveCount(parentValue) || !CumulativeToDelta.hasPositiveCount(value)) {
+            return false;
+        }
+        boolean isProven = match.hasMatchingParentPid() && !CumulativeToDelta.hasHigherCount(parentValue, value);
+        warn.accept(isProven ? Warning.Kind.FORKED : Warning.Kind.SHARED_START);
+        return isProven;
+    }
+
+    static Metric computeIncrease(Metric previous, Metric value, Consumer<Warning.Kind> warn)
             throws NotAddableException {
         if (!CumulativeToDelta.hasHigherCount(value, previous)) {
             return CumulativeToDelta.computeDelta(value, value);

@@ -4,6 +4,7 @@ import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Detects whether an OTLP export changes a value of its process. That distinguishes a service that works on a schedule
@@ -16,6 +17,9 @@ final class ProcessProgress {
                     + "|(process|system)_(cpu|memory|runtime|uptime|thread|open_file|files_open|filesystem|context_switch|disk|network|paging|swap|load_average|process_count)");
 
     private boolean hasProgressed;
+
+    /** The last name that matched. The points of a family are observed one after the other. */
+    private @Nullable String lastRuntimeName;
 
     void observeChange(MetricFamily family) {
         hasProgressed = hasProgressed || !isRuntimeMetric(family);
@@ -36,7 +40,10 @@ final class ProcessProgress {
         return hasProgressed;
     }
 
-    private static boolean isRuntimeMetric(MetricFamily family) {
-        return RUNTIME_METRIC.matcher(family.name()).lookingAt();
+    private boolean isRuntimeMetric(MetricFamily family) {
+        boolean isRuntime = family.name().equals(lastRuntimeName)
+                || RUNTIME_METRIC.matcher(family.name()).lookingAt();
+        lastRuntimeName = isRuntime ? family.name() : lastRuntimeName;
+        return isRuntime;
     }
 }

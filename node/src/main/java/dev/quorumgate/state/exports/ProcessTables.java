@@ -7,12 +7,18 @@ import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.sum.CumulativeToDelta;
+import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.state.delta.SendTimes;
 import dev.quorumgate.state.delta.SendersDelta;
+import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.rules.FailureCondition;
+import dev.quorumgate.state.senders.Contribution;
 import dev.quorumgate.state.senders.KnownProcess;
+import dev.quorumgate.state.senders.Row;
 import dev.quorumgate.state.senders.Sender;
 import dev.quorumgate.state.senders.Senders;
+import dev.quorumgate.state.senders.WriterSum;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -35,6 +41,15 @@ final class ProcessTables {
     private static final long STARTS = 3;
     private static final long GAUGE_RUN = 4;
     private static final long OWNERS = 5;
+    private static final long RULE_SUM = 6;
+    private static final long UP_DOWN_SUM = 7;
+    private static final long HOST_TOTALS = 8;
+    private static final long HOST_VALUES = 9;
+    private static final long SEND_TIMES = 10;
+    private static final long ALIGNED_SUMMARIES = 11;
+
+    /** The assumed export interval of a sum's rows. A recount uses them at least every five minutes. */
+    private static final int SUM_INTERVAL_SECONDS = 120;
 
     /**
      * The number of hash buckets shared by all resources that send a series, so that a busy job does not need an entry
@@ -223,7 +238,62 @@ final class ProcessTables {
         return Hash64.mix(owner.id(), pointKey.seriesHash());
     }
 
-    /** Returns the contributions to a gauge sum, most recently written first. */
+    /** Returns the ID of a series' {@link WriterSum}. Unless the mode is a sum, the series is an up-down counter. */
+    static long sumId(String name, List<Label> labels, GaugeMode mode) {
+        return Hash64.mix(Label.seriesId(name, labels), mode.isSum() ? RULE_SUM : UP_DOWN_SUM);
+    }
+
+    /** Opens the sum of a series. A new sum takes over the contributions that log format 12 has stored. */
+    WriterSum openSum(String name, List<Label> labels, GaugeMode mode, long nowNanos) {
+        WriterSum sum = new WriterSum(
+                id -> senders.openMetadataRow(id, 0).expectUseEvery(mode.isSum() ? SUM_INTERVAL_SECONDS : 0),
+                sumId(name, labels, mode),
+                nowNanos);
+        // Format 12 may have mixed such a series up with another metric's, see Label.hashSeries.
+        if (sum.isNew() && mode.isSum() && !labels.get(0).name().equals(name)) {
+            long oldId = Label.hashSeries(name, labels);
+            List<GaugeContribution> old =
+                    GaugeContribution.decode(senders.peekValue(oldId, VALUE), senders.peekValue(oldId, OWNERS));
+            senders.chargeForDecoding((long) GaugeContribution.BYTES * old.size());
+            sum.addAll(old.stream()
+                    .map(each -> new Contribution(
+                            each.id(),
+                            each.value(),
+                            each.timeNanos() + CurrentPoints.RECENT_NANOS,
+                            Contribution.NEVER,
+                            Contribution.NEVER,
+                            each.run()))
+                    .toList());
+        }
+        return sum;
+    }
+
+    /** Opens the values that a group exposes for a host counter, keyed by {@link Label#seriesId}. */
+    Row openHostTotals(GroupingKey key, String name) {
+        return senders.openMetadataRow(Hash64.mix(Hash64.mix(key.hash64(), HOST_TOTALS), Hash64.of(name)), 0);
+    }
+
+    /** Opens the {@link Lanes} of a host's counters, keyed by {@link Label#seriesId}. */
+    Row openHostValues(GroupingKey key, String host) {
+        return senders.openMetadataRow(Hash64.mix(Hash64.mix(key.hash64(), HOST_VALUES), Hash64.of(host)), 0);
+    }
+
+    Table<DataPointKey, CumulativePoints.AlignedPoint> openAlignedSummaries(KnownProcess process) {
+        return new Table<>(
+                senders.openMetadataRow(Hash64.mix(process.resource(), ALIGNED_SUMMARIES), 0),
+                DataPointKey::seriesHash,
+                CumulativePoints.AlignedPoint::decode,
+                CumulativePoints.AlignedPoint::encode);
+    }
+
+    SendTimes openSendTimes(GroupingKey key, EntryContext entry) {
+        long seriesCount = Optional.ofNullable(entry.groups().group(key))
+                .map(group -> group.families().seriesCount())
+                .orElse(0L);
+        return new SendTimes(senders, Hash64.mix(key.hash64(), SEND_TIMES), seriesCount, entry.timeNanos());
+    }
+
+    /** Returns the contributions to a gauge sum of log format 12, most recently written first. */
     List<GaugeContribution> readContributions(String name, List<Label> labels) {
         SendersDelta.MutableRow row = senders.openMetadataRow(Label.hashSeries(name, labels), 0);
         return GaugeContribution.decode(row.get(VALUE), row.get(OWNERS));

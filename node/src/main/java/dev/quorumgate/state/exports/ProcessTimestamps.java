@@ -2,8 +2,8 @@ package dev.quorumgate.state.exports;
 
 import dev.quorumgate.state.senders.KnownProcess;
 import dev.quorumgate.state.senders.Sender;
+import dev.quorumgate.state.senders.WriterSum;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.LongUnaryOperator;
 
 /**
@@ -14,7 +14,7 @@ public final class ProcessTimestamps {
     private ProcessTimestamps() {}
 
     public static Sender mapClusterTimes(Sender row, LongUnaryOperator mapper) {
-        SortedMap<Long, byte[]> changed = new TreeMap<>();
+        SortedMap<Long, byte[]> changed = WriterSum.mapClusterTimes(row.values(), mapper);
         byte[] value = row.values().get(ProcessTables.VALUE);
         if (value != null) {
             changed.put(ProcessTables.VALUE, mapClusterTimes(value, mapper));
@@ -25,6 +25,7 @@ public final class ProcessTimestamps {
                 row.startNanos(),
                 mapper.applyAsLong(row.seenNanos()),
                 row.mayHaveBeenEvicted(),
+                row.intervalSeconds(),
                 row.values().with(changed));
     }
 

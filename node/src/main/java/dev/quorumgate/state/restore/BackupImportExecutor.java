@@ -5,6 +5,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.DeletionKind;
+import dev.quorumgate.state.command.FamilyOrigin;
 import dev.quorumgate.state.command.GroupBackupState;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Hint.BackupEffect;
@@ -82,7 +83,7 @@ public final class BackupImportExecutor {
                     new RestorableGroup(
                             RestorableGroup.Source.BACKUP,
                             group,
-                            buildPushedFamilies(),
+                            buildPushedFamilies(group),
                             buildRunGauges(),
                             saved.savedAtNanos(),
                             saved.oldestPushNanos()),
@@ -178,8 +179,13 @@ public final class BackupImportExecutor {
                 entry.format().keepsRunsOfDeletedGroups() ? saved.deletion() : DeletionKind.NONE);
     }
 
-    private List<GroupFamily> buildPushedFamilies() {
-        return push.families().stream().map(this::toGroupFamily).toList();
+    private List<GroupFamily> buildPushedFamilies(Group group) {
+        return push.families().stream()
+                .map(this::toGroupFamily)
+                .map(family -> saved.hasExports() && saved.familyOrigins().isEmpty()
+                        ? LogFormat12Origins.infer(group, family)
+                        : family.with(saved.familyOrigins().getOrDefault(family.name(), FamilyOrigin.PUSH)))
+                .toList();
     }
 
     private List<GroupFamily> buildRunGauges() {

@@ -12,6 +12,7 @@ import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.Increments;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.metrics.sum.RestoredTotalsMerger;
+import dev.quorumgate.state.command.FamilyOrigin;
 import dev.quorumgate.state.command.Hint.BackupEffect;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushTimeGauges;
@@ -103,30 +104,36 @@ final class GroupMerge {
 
     private @Nullable Refusal merge(boolean checksConsistency, StoreLimits limits) throws NotAddableException {
         // drop_labels applies to pushes, and leaves stored series as they are.
-        Optional<Aggregation> aggregation =
-                delta.aggregationOfTotals(savedGroup.key()).map(Aggregation::withNoDroppedLabels);
+        Optional<Aggregation> aggregation = findAggregation().map(Aggregation::withNoDroppedLabels);
         Group current = resolveTargetGroup(aggregation);
         entry.workMeter()
                 .spendExempt(
                         current.families().size() + savedGroup.runs().runCount(),
                         current.families().workToUnpack());
         if (restorable.isBackup()) {
-            trashOverlap = TrashOverlap.of(entry, current.key());
+            trashOverlap = TrashOverlap.of(entry, current.key(), restorable.savedAtNanos());
         }
         boolean hasNewerPush = hasNewerPush(current);
         boolean usesPut = aggregation.isEmpty() && usesPut(current);
+        boolean mergesByOrigin = entry.format().recordsFamilyOrigins()
+                && (current.hasExports() || savedGroup.hasExports())
+                && delta.aggregationOf(savedGroup.key()).isEmpty();
+        boolean hasNewerPut = mergesByOrigin && hasNewerPush && usesPut(current) && hasClientPushedSince(current);
         for (GroupFamily family : restorable.metrics()) {
             if (family.metricCount() == 0) {
                 continue;
             }
             entry.workMeter().raiseLimitFor(family.family(), true);
-            if (aggregation.isPresent()) {
+            if (mergesByOrigin) {
+                mergeByOrigin(current, family, hasNewerPut);
+            } else if (aggregation.isPresent()) {
                 mergeTotals(current, family, aggregation.get());
             } else if (hasNewerPush && (usesPut || (current.isExpired() && !savedGroup.hasExports()))) {
                 skipReplacedFamily(family);
             } else {
                 mergeUnaggregatedFamily(current, family);
             }
+            written.computeIfPresent(family.name(), (name, merged) -> merged.with(family.origin()));
         }
         if (restorable.source() == RestorableGroup.Source.DELETED_SERIES) {
             return written.isEmpty() ? null : validateAndWrite(current, current, List.of(), checksConsistency, limits);
@@ -146,6 +153,15 @@ final class GroupMerge {
         return hasChanged
                 ? validateAndWrite(current, mergeGroupMetadata(merged), removed, checksConsistency, limits)
                 : null;
+    }
+
+    /** Returns how totals are merged. Exported totals are still totals if a plain push has recreated their group. */
+    private Optional<Aggregation> findAggregation() {
+        boolean meetsPlainPush = entry.format().keepsEachDeletionOfTotals()
+                && savedGroup.hasExports()
+                && delta.groupOrEmpty(delta.resolveKey(savedGroup.key()), 0).wasPushed();
+        return delta.aggregationOfTotals(savedGroup.key())
+                .or(() -> Optional.of(Aggregation.DEFAULT).filter(any -> meetsPlainPush));
     }
 
     private Group resolveTargetGroup(Optional<Aggregation> aggregation) {
@@ -203,6 +219,33 @@ final class GroupMerge {
 
     private static Stream<GroupFamily> pushedFamilies(Group group) {
         return group.families().toList().stream().filter(family -> !PingGauges.isPingGauge(family.name()));
+    }
+
+    /** Returns false if only exports may have advanced the group's push time since a backup. */
+    private boolean hasClientPushedSince(Group current) {
+        return !restorable.isBackup()
+                || !current.hasExports()
+                || pushedFamilies(current)
+                        .anyMatch(family ->
+                                !family.origin().isExport() && family.pushedAtNanos() > savedGroup.pushTimeNanos());
+    }
+
+    /** Merges a family of a group with exports but no aggregation rule, in which only exported families are totals. */
+    private void mergeByOrigin(Group group, GroupFamily saved, boolean hasNewerPut) throws NotAddableException {
+        GroupFamily current = group.families().get(saved.name());
+        if (current == null && saved.origin().isExport()) {
+            restoreFamily(saved);
+        } else if (current != null && current.origin().isExport()) {
+            mergeTotals(group, saved, Aggregation.DEFAULT);
+        } else if (saved.origin() == FamilyOrigin.EXPORTED_TOTAL) {
+            throw new NotAddableException(
+                    "\"" + saved.name()
+                            + "\" was a total of OTLP exports, but a client has pushed that name since; delete the pushed metric first");
+        } else if (hasNewerPut) {
+            skipReplacedFamily(saved);
+        } else {
+            mergeUnaggregatedFamily(group, saved);
+        }
     }
 
     private void mergeUnaggregatedFamily(Group group, GroupFamily saved) {
@@ -284,12 +327,28 @@ final class GroupMerge {
             // An import removes the series that it restores from the trash, so no current total includes these counts.
             case DELETED_SERIES -> 0;
         };
+        if (restorable.isBackup() && saved.equals(original) && entry.format().rejectsImportsThatLoseCounts()) {
+            RestoredTotalsMerger.rejectConcurrentTotals(family, overlapping, savedAtNanos);
+        }
+        if (!restorable.isBackup()
+                && entry.format().keepsEachDeletionOfTotals()
+                && !isKnownToBeMissing()
+                && RestoredTotalsMerger.hasCreationTime(family)
+                && overlapping.metricCount() > 0
+                && !RestoredTotalsMerger.hasCreationTime(overlapping)) {
+            throw new NotAddableException("\"" + saved.name()
+                    + "\" was imported after its deletion, and it is unknown which of the deleted counts it contains;"
+                    + " delete the imported metric first, or push the missing counts");
+        }
         RestoredTotalsMerger result = RestoredTotalsMerger.merge(
                 family.withType(type),
                 overlapping.withType(type),
                 mode,
                 new RestoredTotalsMerger.SaveContext(
-                        savedAtNanos, !restorable.isBackup(), current.pushedAtNanos() > saved.pushedAtNanos()));
+                        savedAtNanos,
+                        !restorable.isBackup(),
+                        current.pushedAtNanos() > saved.pushedAtNanos(),
+                        isKnownToBeMissing()));
         if (result.hasStored()) {
             effects.add(BackupEffect.STORED);
         }
@@ -303,6 +362,13 @@ final class GroupMerge {
         if (result.changed().metricCount() > 0) {
             overwriteSeries(current, series, result.changed(), saved.pushedAtNanos());
         }
+    }
+
+    /** Returns whether no import from a gateway can have brought the deleted counts back. */
+    private boolean isKnownToBeMissing() {
+        return entry.format().keepsEachDeletionOfTotals()
+                && !restorable.isBackup()
+                && entry.history().findImportRecord(savedGroup.key()).sequence() <= savedGroup.pushSequence();
     }
 
     private Optional<MetricFamily> findFamily(Group current, String name) {

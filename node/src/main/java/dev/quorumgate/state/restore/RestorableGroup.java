@@ -37,7 +37,9 @@ record RestorableGroup(
     }
 
     static RestorableGroup of(Source source, DeletedGroup deleted, List<GroupFamily> families) {
+        boolean lacksOrigins = deleted.group().lacksOrigins();
         Map<Boolean, List<GroupFamily>> byIsRunGauge = families.stream()
+                .map(family -> lacksOrigins ? LogFormat12Origins.infer(deleted.group(), family) : family)
                 .collect(Collectors.partitioningBy(family -> source == Source.DELETED_GROUP
                         && !deleted.group().runs().isEmpty()
                         && PingGauges.isPingGauge(family.name())));

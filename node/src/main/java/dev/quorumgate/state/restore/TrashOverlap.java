@@ -2,47 +2,58 @@ package dev.quorumgate.state.restore;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.sum.NotAddableException;
+import dev.quorumgate.metrics.sum.RestoredTotalsMerger;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.Totals;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
+import dev.quorumgate.state.view.Trash;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The trash entries of a group that is being imported from a backup. Imported series are removed from these entries,
  * because undoing the deletions would otherwise add their counts twice.
  *
- * @param deletions the IDs of the group's series deletions, cached because finding them scans the whole trash
- * @param group the group's key, or empty if the log format cannot merge a deleted group into the current group
+ * @param seriesDeletions the IDs of the group's series deletions, cached because finding them scans the whole trash
+ * @param groupDeletions the group's own deletions; empty if the log format cannot merge a deleted group into the current
+ *     group
+ * @param savedAtNanos the time of the backup
  */
-record TrashOverlap(List<Long> deletions, Optional<GroupingKey> group) {
-    static final TrashOverlap NONE = new TrashOverlap(List.of(), Optional.empty());
+record TrashOverlap(List<Long> seriesDeletions, List<Trash.Id> groupDeletions, long savedAtNanos) {
+    static final TrashOverlap NONE = new TrashOverlap(List.of(), List.of(), 0);
 
-    static TrashOverlap of(EntryContext entry, GroupingKey key) {
+    static TrashOverlap of(EntryContext entry, GroupingKey key, long savedAtNanos) {
         return new TrashOverlap(
                 entry.trash().findSeriesDeletions(key).stream()
                         .map(DeletedGroup::deletion)
                         .toList(),
-                Optional.of(key).filter(any -> entry.format().mergesOnUndo()));
+                entry.trash().findGroupDeletions(key).stream()
+                        .filter(any -> entry.format().mergesOnUndo())
+                        .map(deletion -> new Trash.Id(key, deletion))
+                        .toList(),
+                savedAtNanos);
     }
 
     /** Removes the imported series from the trash, and returns whether the trash held a newer push of any of them. */
     boolean removeImportedSeries(EntryContext entry, MetricFamily imported, long pushedAtNanos) {
-        entry.totals().spendWork(deletions.size());
+        entry.totals().spendWork(seriesDeletions.size() + Math.max(0, groupDeletions.size() - 1));
         boolean hadNewer = false;
-        for (long id : deletions) {
+        for (long id : seriesDeletions) {
             hadNewer |=
                     removeImportedSeries(entry, entry.trash().findDeletedSeries(id), imported, pushedAtNanos, false);
         }
-        DeletedGroup deletedGroup = group.isEmpty() ? null : entry.trash().findGroup(group.get());
-        return removeImportedSeries(entry, deletedGroup, imported, pushedAtNanos, true) || hadNewer;
+        for (Trash.Id id : groupDeletions) {
+            hadNewer |= removeImportedSeries(
+                    entry, entry.trash().findGroup(id.key(), id.deletion()), imported, pushedAtNanos, true);
+        }
+        return hadNewer;
     }
 
-    private static boolean removeImportedSeries(
+    private boolean removeImportedSeries(
             EntryContext entry,
             @Nullable DeletedGroup deleted,
             MetricFamily imported,
@@ -55,7 +66,14 @@ record TrashOverlap(List<Long> deletions, Optional<GroupingKey> group) {
         Totals totals = entry.totals();
         GroupFamilies families = deleted.group().families();
         SeriesTree series = totals.toSeriesTree(family);
-        SeriesTree remainingSeries = series.without(series.intersect(imported, totals::spendWork), totals::spendWork);
+        SeriesTree overlapping = series.intersect(imported, totals::spendWork);
+        if (entry.format().keepsEachDeletionOfTotals()) {
+            overlapping = withoutSeparateTotals(entry, overlapping, deleted, imported);
+            if (overlapping.size() == 0) {
+                return false;
+            }
+        }
+        SeriesTree remainingSeries = series.without(overlapping, totals::spendWork);
         GroupFamilies remainingFamilies = remainingSeries.size() == 0
                 ? families.with(List.of(), List.of(family.name()))
                 : families.with(List.of(family.with(remainingSeries)), List.of());
@@ -65,5 +83,21 @@ record TrashOverlap(List<Long> deletions, Optional<GroupingKey> group) {
             entry.trash().replaceWithRemainder(deleted.with(remainingFamilies));
         }
         return remainingSeries.size() < series.size() && family.pushedAtNanos() > pushedAtNanos;
+    }
+
+    private SeriesTree withoutSeparateTotals(
+            EntryContext entry, SeriesTree series, DeletedGroup deleted, MetricFamily imported) {
+        // A job may have one deletion for each of its runs. The size of the trash bounds this work.
+        entry.workMeter().spendExempt(series.size(), 16 * series.byteCount());
+        try {
+            MetricFamily overlapping = RestoredTotalsMerger.selectOverlapping(
+                    series.asFamily(imported.metadata()).mergeChunks(),
+                    deleted.deletedAtNanos(),
+                    imported,
+                    savedAtNanos);
+            return series.intersect(overlapping, entry.totals()::spendWork);
+        } catch (NotAddableException e) {
+            return series; // values that cannot be decoded are not totals
+        }
     }
 }

@@ -13,6 +13,7 @@ import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.Refusal;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,19 +47,24 @@ public final class UndoExecutor {
     }
 
     public Outcome restoreGroups(Command.Restore command) {
-        return RestoreLoop.run(entry, caller, command.keys(), (key, sequence) -> restoreGroup(key, command, sequence));
+        Iterator<Long> deletions = command.deletions().iterator();
+        return RestoreLoop.run(entry, caller, command.keys(), (key, sequence) -> {
+            DeletedGroup deleted = deletions.hasNext() && entry.format().keepsEachDeletionOfTotals()
+                    ? entry.trash().findGroup(key, deletions.next())
+                    : entry.trash().findGroup(key);
+            return deleted == null
+                    ? RestoreLoop.skippedOutcome(key, "it is not in the trash")
+                    : restoreGroup(deleted, command, sequence);
+        });
     }
 
     /** Restores the next chunk of a group, and returns the outcome, or empty if more chunks remain. */
-    private Optional<Outcome.Restored> restoreGroup(GroupingKey key, Command.Restore command, long sequence) {
-        DeletedGroup deleted = entry.trash().findGroup(key);
-        if (deleted == null) {
-            return RestoreLoop.skippedOutcome(key, "it is not in the trash");
-        }
+    private Optional<Outcome.Restored> restoreGroup(DeletedGroup deleted, Command.Restore command, long sequence) {
+        GroupingKey key = deleted.key();
         entry.workMeter().exemptEarlierWork();
         entry.workMeter().spendExempt(deleted.group().families().size(), 0);
         Group current = resolveTargetGroup(key);
-        if (deleted.isReplacedBy(current, delta.aggregationOfTotals(key).isPresent())) {
+        if (deleted.isReplacedBy(current, holdsTotals(deleted))) {
             return RestoreLoop.skippedOutcome(key, "it was pushed again after its deletion");
         }
         boolean wasStored = deleted.undoState().runLocation() == DeletedGroup.RunLocation.STORED;
@@ -76,10 +82,18 @@ public final class UndoExecutor {
             entry.trash().replaceWithRemainder(deleted.with(chunk.remaining()));
             return Optional.empty();
         }
-        entry.trash().remove(deleted);
+        // A retired tombstone carries the metrics that were in the trash before, and they stay there.
+        boolean keepsMetrics = !wasStored && deleted.group().families().size() > 0;
+        boolean staysInPlace = keepsMetrics && entry.trash().isEarlier(deleted);
+        if (staysInPlace) {
+            entry.trash()
+                    .replaceWithRemainder(
+                            new DeletedGroup(deleted.group(), deleted.deletion(), deleted.deletedAtNanos()));
+        } else {
+            entry.trash().remove(deleted);
+        }
         new RunHistoryRestorer(entry.history()).restore(deleted.group(), deleted.undoState(), current.wasPushed());
-        if (!wasStored && deleted.group().families().size() > 0) {
-            // These metrics were in the trash before the group was retired.
+        if (keepsMetrics && !staysInPlace) {
             entry.trash().add(deleted.group(), DeletedGroup.UndoState.NONE, caller.sequence());
         } else if (!wasStored) {
             entry.history().onGroupRemoved(key);
@@ -116,6 +130,12 @@ public final class UndoExecutor {
         return new Outcome.Unfinished(command.deletionId(), 0, outcome);
     }
 
+    private boolean holdsTotals(DeletedGroup deleted) {
+        return delta.aggregationOfTotals(deleted.key()).isPresent()
+                || (entry.format().keepsEachDeletionOfTotals()
+                        && deleted.group().hasExports());
+    }
+
     private Group resolveTargetGroup(GroupingKey key) {
         return delta.groupOrEmpty(entry.totals().resolveTargetKey(key), 0);
     }
@@ -125,7 +145,7 @@ public final class UndoExecutor {
      * series.
      */
     private RestoreChunk selectNextChunk(DeletedGroup deleted, Group current) {
-        boolean isAggregated = delta.aggregationOfTotals(deleted.key()).isPresent();
+        boolean isAggregated = holdsTotals(deleted);
         entry.workMeter()
                 .spendExempt(
                         deleted.group().families().size(),

@@ -34,14 +34,14 @@ public record LastValueMetrics(List<String> patterns, boolean isDefault) {
     }
 
     /**
-     * Returns whether a matched metric is probably an application metric that the default pattern matched by accident.
+     * Returns whether a metric describes its host, so that all processes on the host report the same value.
      *
      * @param wholeWords true if a host metric prefix must end at a word boundary
      */
-    public boolean isAccidentalMatch(String name, boolean wholeWords) {
-        return isDefault
+    public static boolean isHostMetric(String name, boolean wholeWords) {
+        return name.startsWith("system_")
                 && HOST_METRIC_PREFIXES.stream()
-                        .noneMatch(
+                        .anyMatch(
                                 prefix -> name.startsWith(prefix) && (!wholeWords || endsAtWordBoundary(prefix, name)));
     }
 

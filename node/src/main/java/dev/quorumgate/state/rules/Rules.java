@@ -4,8 +4,10 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.SelectorIndex;
 import dev.quorumgate.state.select.SelectorMatcher;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -40,6 +42,8 @@ public final class Rules {
     private final String text;
     private final List<Rule> rules;
     private final List<Grant> access;
+    private final SelectorIndex index;
+    private final BitSet allRules = new BitSet();
     private final long hash;
     private final int programSize;
     private final Optional<Duration> shortestExpiry;
@@ -60,6 +64,9 @@ public final class Rules {
         this.text = text;
         this.rules = List.copyOf(rules);
         this.access = List.copyOf(access);
+        this.index =
+                SelectorIndex.forCandidates(rules.stream().map(Rule::selector).toList());
+        this.allRules.set(0, rules.size());
         this.hash = Hash64.of(text);
         this.programSize = selectors().mapToInt(GroupSelector::programSize).sum();
         this.shortestExpiry = rules.stream()
@@ -194,13 +201,21 @@ public final class Rules {
         return rules.stream().flatMap(rule -> rule.aggregation().stream()).anyMatch(Aggregation::sumsGauges);
     }
 
+    /** Returns the indexes of all rules that match a group. The state machine must not call this method. */
+    public BitSet findMatchingRules(GroupingKey key) {
+        return index.findMatches(key);
+    }
+
     /** Returns the index of the rule that determines a setting for a group, or -1 if no matching rule sets it. */
     public int findRuleIndex(GroupingKey key, Function<Rule, ? extends Optional<?>> setting) {
         return findRuleIndex(key, setting, SelectorMatcher.DIRECT);
     }
 
     private int findRuleIndex(GroupingKey key, Function<Rule, ? extends Optional<?>> setting, SelectorMatcher matcher) {
-        for (int i = 0; i < rules.size(); i++) {
+        // The work that the state machine counts is part of the log format, and includes the rules that do not match.
+        BitSet candidates =
+                matcher.equals(SelectorMatcher.DIRECT) && !rules.isEmpty() ? index.findCandidates(key) : allRules;
+        for (int i = candidates.nextSetBit(0); i >= 0; i = candidates.nextSetBit(i + 1)) {
             if (setting.apply(rules.get(i)).isPresent()
                     && matcher.matches(rules.get(i).selector(), key)) {
                 return i;

@@ -40,10 +40,7 @@ public final class GroupSelector {
      * @throws InvalidSelectorException if the patterns are too large
      */
     public static GroupSelector of(List<LabelMatcher> matchers) throws InvalidSelectorException {
-        if (matchers.size() > MATCHERS_MAX) {
-            throw new InvalidSelectorException(
-                    matchers.size() + " label matchers; at most " + MATCHERS_MAX + " are possible");
-        }
+        checkMatcherCount(matchers.size());
         GroupSelector selector = new GroupSelector(List.copyOf(matchers));
         if (selector.programSize() > LabelMatcher.PROGRAM_SIZE_MAX) {
             throw new InvalidSelectorException(
@@ -51,6 +48,12 @@ public final class GroupSelector {
                             + " ones");
         }
         return selector;
+    }
+
+    static void checkMatcherCount(int count) throws InvalidSelectorException {
+        if (count > MATCHERS_MAX) {
+            throw new InvalidSelectorException(count + " label matchers; at most " + MATCHERS_MAX + " are possible");
+        }
     }
 
     public List<LabelMatcher> matchers() {
@@ -82,6 +85,16 @@ public final class GroupSelector {
     public boolean matches(GroupingKey key) {
         for (LabelMatcher matcher : matchersByCost) {
             if (!matcher.matches(matcher.findLabelValue(key))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns false if the group is not selected, and true if it is selected or the result requires RE2J. */
+    public boolean mayMatch(GroupingKey key) {
+        for (LabelMatcher matcher : matchersByCost) {
+            if (!matcher.mayMatch(matcher.findLabelValue(key))) {
                 return false;
             }
         }

@@ -5,6 +5,7 @@ import com.google.re2j.PatternSyntaxException;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.select.GlobPattern.Verdict;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Patterns use RE2J, which matches in linear time and has its own Unicode tables, so nodes with different Java
  * versions agree. Only case-insensitive matching relies on the JDK, and it loops forever for some characters.
- * Case-insensitive patterns are therefore restricted to ASCII.
+ * Case-insensitive patterns are therefore restricted to ASCII. A {@link GlobPattern} decides most values without RE2J.
  */
 public final class LabelMatcher {
     static final int PATTERN_LENGTH_MAX = 500;
@@ -64,10 +65,11 @@ public final class LabelMatcher {
     private final Operator operator;
     private final String value;
     private final Optional<Pattern> pattern;
+    private final @Nullable GlobPattern globs;
     private final int hash;
 
     /**
-     * Caches the last match result. Groups are sorted by job, so a pattern often sees the same value many times in a
+     * Caches RE2J's last result. Groups are sorted by job, so a pattern often sees the same value many times in a
      * row.
      */
     private volatile @Nullable Match lastMatch;
@@ -79,6 +81,7 @@ public final class LabelMatcher {
         this.operator = operator;
         this.value = value;
         this.pattern = pattern;
+        this.globs = pattern.isPresent() ? new GlobPattern(value) : null;
         this.hash = Objects.hash(name, operator, value);
     }
 
@@ -121,7 +124,23 @@ public final class LabelMatcher {
         };
     }
 
+    /** Returns false if the value does not match, and true if it matches or the result requires RE2J. */
+    boolean mayMatch(String labelValue) {
+        return globs == null
+                ? matches(labelValue)
+                : globs.test(labelValue) != (operator == Operator.MATCHES ? Verdict.NO_MATCH : Verdict.MATCH);
+    }
+
+    /** Returns whether string comparisons decide if the value matches, so that RE2J does not run. */
+    boolean isDecidedByStrings(String labelValue) {
+        return globs == null || globs.test(labelValue) != Verdict.UNDECIDED;
+    }
+
     private boolean matchesPattern(String labelValue) {
+        Verdict verdict = Objects.requireNonNull(globs).test(labelValue);
+        if (verdict != Verdict.UNDECIDED) {
+            return verdict == Verdict.MATCH;
+        }
         Match match = lastMatch;
         if (match == null || !match.value.equals(labelValue)) {
             match = new Match(labelValue, pattern.orElseThrow().matches(labelValue));
@@ -175,7 +194,7 @@ public final class LabelMatcher {
 
     /** Returns the value of this matcher's label in the key, or an empty string if the label is absent. */
     public String findLabelValue(GroupingKey key) {
-        return findLabelValue(key.labels());
+        return name.equals(GroupingKey.JOB) ? key.job() : findLabelValue(key.labels());
     }
 
     public String findLabelValue(List<Label> labels) {
@@ -215,7 +234,7 @@ public final class LabelMatcher {
         }
     }
 
-    private static InvalidSelectorException patternTooLargeError(String name) {
+    static InvalidSelectorException patternTooLargeError(String name) {
         return new InvalidSelectorException("the pattern for label '" + name
                 + "' would take too long to match: it is too large when its repetitions are written out; make their"
                 + " counts smaller");

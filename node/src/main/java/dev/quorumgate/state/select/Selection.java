@@ -6,6 +6,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 
@@ -32,10 +33,14 @@ public final class Selection {
     /** The maximum number of cached match results, across all patterns. */
     public static final int CACHE_SIZE_MAX = 100_000;
 
+    /** How many times fewer steps a match costs outside the state machine, if it needs only string comparisons. */
+    private static final long STRING_SPEEDUP = 64;
+
     private final List<LabelMatcher> matchers;
     private final List<Map<String, Boolean>> matchCache = new ArrayList<>();
     private final long stepsMax;
     private long matchStepsMax = Long.MAX_VALUE;
+    private boolean discountsStrings;
     private long steps;
     private int cacheSize;
     private long groupsVisited;
@@ -52,6 +57,29 @@ public final class Selection {
         Selection selection = new Selection(selector, STEPS_MAX);
         selection.matchStepsMax = MATCH_STEPS_MAX;
         return selection;
+    }
+
+    /** Returns a selection for a read request. It counts fewer steps for a match that does not need RE2J. */
+    public static Selection forRead(GroupSelector selector) {
+        Selection selection = new Selection(selector, STEPS_MAX);
+        selection.discountsStrings = true;
+        return selection;
+    }
+
+    /**
+     * Checks that the selector of a new rule or grant is fast enough for the stored groups.
+     *
+     * @param keyBytes the sizes of the groups' encoded keys, which spare most selectors the test
+     */
+    public static void checkForRules(
+            GroupSelector selector, SortedTree<GroupingKey, ?> byKey, IntSummaryStatistics keyBytes)
+            throws SelectorTooExpensiveException {
+        long programSize = selector.programSize();
+        if (programSize * keyBytes.getSum() > STEPS_MAX || programSize * keyBytes.getMax() > MATCH_STEPS_MAX) {
+            Selection selection = forRead(selector);
+            selection.matchStepsMax = MATCH_STEPS_MAX;
+            selection.selectFrom(byKey);
+        }
     }
 
     /** Returns the selected groups, in the order of their keys. */
@@ -92,7 +120,8 @@ public final class Selection {
         if (cached != null) {
             return cached;
         }
-        chargeMatchCost(matcher.programSize() * (value.length() + 1L));
+        long cost = matcher.programSize() * (value.length() + 1L);
+        chargeMatchCost(discountsStrings && matcher.isDecidedByStrings(value) ? cost / STRING_SPEEDUP : cost);
         boolean matches = matcher.matches(value);
         if (cacheSize < CACHE_SIZE_MAX) {
             matchCache.get(position).put(value, matches);

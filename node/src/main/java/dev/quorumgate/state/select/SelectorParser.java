@@ -27,15 +27,17 @@ public final class SelectorParser {
     /** True when parsing a search query, in which values need no quotes. */
     private final boolean isSearch;
 
+    private final SelectorBuilder matchers;
     private int position;
 
-    private SelectorParser(String text, boolean isSearch) throws InvalidParameterException {
+    private SelectorParser(String text, boolean isSearch, SelectorBuilder matchers) throws InvalidParameterException {
         if (text.length() > LENGTH_MAX) {
             throw new InvalidParameterException(
                     PARAMETER, text.length() + " characters of matchers; at most " + LENGTH_MAX + " are possible");
         }
         this.text = text;
         this.isSearch = isSearch;
+        this.matchers = matchers;
     }
 
     /** A parsed search query: label matchers and lowercase search words. */
@@ -47,9 +49,9 @@ public final class SelectorParser {
      * @throws InvalidParameterException for the first error, with its position
      */
     public static GroupSelector parseGroupSelector(List<String> texts) throws InvalidParameterException {
-        List<LabelMatcher> matchers = new ArrayList<>();
+        SelectorBuilder matchers = new SelectorBuilder();
         for (String text : texts) {
-            matchers.addAll(new SelectorParser(text, false).parseMatchers(false));
+            new SelectorParser(text, false, matchers).parseMatchers(false);
         }
         return buildSelector(matchers);
     }
@@ -60,58 +62,55 @@ public final class SelectorParser {
      * yields no matchers.
      */
     public static GroupSelector parseSeriesSelector(String text) throws InvalidParameterException {
-        return buildSelector(new SelectorParser(text.strip(), false).parseNameAndMatchers());
+        SelectorBuilder matchers = new SelectorBuilder();
+        new SelectorParser(text.strip(), false, matchers).parseNameAndMatchers();
+        return buildSelector(matchers);
     }
 
-    private List<LabelMatcher> parseNameAndMatchers() throws InvalidParameterException {
+    private void parseNameAndMatchers() throws InvalidParameterException {
         Matcher name = BARE_METRIC_NAME.matcher(text);
         if (!name.lookingAt() || MATCHER_START.matcher(text).lookingAt()) {
-            return text.isEmpty() ? List.of() : parseMatchers(true);
+            if (!text.isEmpty()) {
+                parseMatchers(true);
+            }
+            return;
         }
-        List<LabelMatcher> matchers = new ArrayList<>(List.of(metricNameMatcher(name.group())));
+        matchers.add(METRIC_NAME, LabelMatcher.Operator.EQUAL, name.group());
         position = name.end();
         skipWhitespace();
         if (text.startsWith("{", position)) {
-            matchers.addAll(parseMatchers(true));
+            parseMatchers(true);
         } else if (position < text.length()) {
             throw syntaxError("'{' or the end; a name with other characters needs quotes, as in {\"my.metric\"}");
         }
-        return matchers;
     }
 
-    private LabelMatcher parseQuotedNameOrMatcher() throws InvalidParameterException {
+    private void parseQuotedNameOrMatcher() throws InvalidParameterException {
         skipWhitespace();
         int start = position;
         if (isAtQuote()) {
             String name = parseQuotedString();
             skipWhitespace();
             if (position == text.length() || ",}".indexOf(text.charAt(position)) >= 0) {
-                return metricNameMatcher(name);
+                matchers.add(METRIC_NAME, LabelMatcher.Operator.EQUAL, name);
+                return;
             }
             position = start;
         }
-        return parseMatcher();
-    }
-
-    private static LabelMatcher metricNameMatcher(String name) throws InvalidParameterException {
-        try {
-            return LabelMatcher.of(METRIC_NAME, LabelMatcher.Operator.EQUAL, name);
-        } catch (InvalidSelectorException e) {
-            throw new InvalidParameterException(PARAMETER, String.valueOf(e.getMessage()));
-        }
+        parseMatcher();
     }
 
     /** Parses a search query, which consists of matchers and words separated by spaces or commas. */
     public static SearchTerms parseSearch(String text) throws InvalidParameterException {
-        SelectorParser parser = new SelectorParser(text, true);
-        List<LabelMatcher> matchers = new ArrayList<>();
+        SelectorBuilder matchers = new SelectorBuilder();
+        SelectorParser parser = new SelectorParser(text, true, matchers);
         List<String> words = new ArrayList<>();
         while (parser.skipSeparators()) {
             if (MATCHER_START
                     .matcher(text)
                     .region(parser.position, text.length())
                     .lookingAt()) {
-                matchers.add(parser.parseMatcher());
+                parser.parseMatcher();
             } else {
                 words.add((parser.isAtQuote() ? parser.parseQuotedString() : parser.parseUnquoted())
                         .toLowerCase(Locale.ROOT));
@@ -141,19 +140,22 @@ public final class SelectorParser {
         return Character.isWhitespace(c) || Character.isSpaceChar(c) || ",{}".indexOf(c) >= 0;
     }
 
-    private static GroupSelector buildSelector(List<LabelMatcher> matchers) throws InvalidParameterException {
+    private static GroupSelector buildSelector(SelectorBuilder matchers) throws InvalidParameterException {
         try {
-            return GroupSelector.of(matchers);
+            return matchers.build();
         } catch (InvalidSelectorException e) {
             throw new InvalidParameterException(PARAMETER, String.valueOf(e.getMessage()));
         }
     }
 
-    private List<LabelMatcher> parseMatchers(boolean allowsMetricName) throws InvalidParameterException {
-        List<LabelMatcher> matchers = new ArrayList<>();
+    private void parseMatchers(boolean allowsMetricName) throws InvalidParameterException {
         boolean hasBraces = tryConsume("{");
         while (!(hasBraces && tryConsume("}"))) {
-            matchers.add(allowsMetricName ? parseQuotedNameOrMatcher() : parseMatcher());
+            if (allowsMetricName) {
+                parseQuotedNameOrMatcher();
+            } else {
+                parseMatcher();
+            }
             boolean hasMore = tryConsume(",");
             if (!hasMore && hasBraces && !tryConsume("}")) {
                 throw syntaxError("',' or '}'");
@@ -166,10 +168,9 @@ public final class SelectorParser {
         if (position < text.length()) {
             throw syntaxError(hasBraces ? "nothing after '}'" : "',' and another matcher");
         }
-        return matchers;
     }
 
-    private LabelMatcher parseMatcher() throws InvalidParameterException {
+    private void parseMatcher() throws InvalidParameterException {
         skipWhitespace();
         String name = isAtQuote() ? parseQuotedString() : parseIdentifier();
         LabelMatcher.Operator operator = parseOperator();
@@ -179,11 +180,7 @@ public final class SelectorParser {
         if (unquoted.isEmpty() ? !isAtQuote() : text.startsWith("{", position)) {
             throw syntaxError("a value in quotes, as in " + name + operator.symbol() + "\"value\"");
         }
-        try {
-            return LabelMatcher.of(name, operator, unquoted.isEmpty() ? parseQuotedString() : unquoted);
-        } catch (InvalidSelectorException e) {
-            throw new InvalidParameterException(PARAMETER, String.valueOf(e.getMessage()));
-        }
+        matchers.add(name, operator, unquoted.isEmpty() ? parseQuotedString() : unquoted);
     }
 
     private String parseIdentifier() throws InvalidParameterException {

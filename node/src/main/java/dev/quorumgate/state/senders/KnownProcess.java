@@ -130,7 +130,7 @@ public record KnownProcess(
                 isNamed,
                 name,
                 parent,
-                mapper.applyAsLong(evictedExportNanos),
+                evictedExportNanos == 0 ? 0 : SenderTombstones.mapExportTime(evictedExportNanos, mapper),
                 runSequence,
                 mapper.applyAsLong(runStartNanos),
                 timeNanos,

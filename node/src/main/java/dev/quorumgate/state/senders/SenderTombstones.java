@@ -37,6 +37,11 @@ public record SenderTombstones(SortedTree<Integer, byte[]> pages, long bytes, lo
         return 0;
     }
 
+    /** Rewrites a result of {@link #lastExportNanos}, which is rounded up. */
+    static long mapExportTime(long nanos, LongUnaryOperator mapper) {
+        return (mapper.applyAsLong(nanos - SECOND) / SECOND + 1) * SECOND;
+    }
+
     /** Returns the average page size, which is how much a lookup reads and an update copies. */
     public long averagePageBytes() {
         return bytes >> PAGE_BITS;

@@ -7,9 +7,10 @@ import dev.quorumgate.metrics.model.StreamIds;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
- * The OTLP senders that the cluster tracks, partitioned by job so that a busy job evicts its own senders. The constants
+ * The OTLP senders that the cluster tracks, partitioned by job so that a busy job evicts its own senders. {@link SenderLimits} chooses them. The constants
  * are part of the log format. Immutable.
  *
  * <p>An evicted sender leaves an entry in {@link SenderTombstones}. When the tombstone is evicted too, the partition
@@ -19,6 +20,7 @@ public final class Senders {
     public static final Senders EMPTY = new Senders(
             SortedTree.empty(Comparator.naturalOrder()),
             SortedTree.empty(Comparator.naturalOrder()),
+            Repeating.NONE,
             SenderTombstones.NONE,
             0,
             0);
@@ -34,11 +36,17 @@ public final class Senders {
 
     private final SortedTree<Long, Sender> byId;
     private final SortedTree<Integer, Partition> partitions;
+    private final Repeating repeating;
     private final SenderTombstones tombstones;
     private final long bytes;
     private final long hash;
 
-    /** The senders of the jobs that hash to one partition. */
+    /** The senders that have exported more than once. */
+    private record Repeating(SortedTree<Sender, Boolean> firstSilentFirst, long bytes) {
+        static final Repeating NONE = new Repeating(SortedTree.empty(Sender.FIRST_SILENT_FIRST), 0);
+    }
+
+    /** The senders of the jobs that hash to one partition, except repeating senders. */
     public record Partition(SortedTree<Sender, Boolean> oldestFirst, long bytes, EvictionWatermarks watermarks) {}
 
     /**
@@ -56,9 +64,11 @@ public final class Senders {
     private Senders(
             SortedTree<Long, Sender> byId,
             SortedTree<Integer, Partition> partitions,
+            Repeating repeating,
             SenderTombstones tombstones,
             long bytes,
             long hash) {
+        this.repeating = repeating;
         this.tombstones = tombstones;
         this.byId = byId;
         this.partitions = partitions;
@@ -112,7 +122,7 @@ public final class Senders {
     }
 
     private Senders withTombstones(SenderTombstones next) {
-        return new Senders(byId, partitions, next, bytes, hash);
+        return new Senders(byId, partitions, repeating, next, bytes, hash);
     }
 
     /** Returns a copy without the sender, leaving no tombstone. */
@@ -137,33 +147,66 @@ public final class Senders {
         return new Senders(
                 byId,
                 partitions.with(number, new Partition(partition.oldestFirst, partition.bytes, next)),
+                repeating,
                 tombstones,
                 bytes,
                 hash + next.hash(number) - partition.watermarks.hash(number));
     }
 
     /**
-     * Evicts the oldest sender overall if it is inactive, and otherwise the oldest sender of the largest partition. If
-     * tombstones use over a quarter of the memory, evicts the oldest tombstone instead. The table must not be empty.
+     * Evicts a sender as log formats up to 12 do, which know no repeating senders: the oldest overall if it is inactive,
+     * and otherwise the oldest of the largest partition. If tombstones use over a quarter of the memory, evicts the
+     * oldest tombstone instead. The table must not be empty.
      */
-    public Senders evictOne(long nowNanos, boolean leavesTombstone) {
+    public Senders evictOldest(long nowNanos, boolean leavesTombstone) {
         if (4 * tombstones.bytes() > bytes()) {
-            SenderTombstones.Tombstone tombstone = tombstones.findOldest();
-            return withTombstones(tombstones.withoutOldestInPage(tombstone.page()))
-                    .raiseWatermarks(tombstone.partition(), tombstone.startNanos(), tombstone.seenNanos());
+            return withoutOldestTombstone();
         }
+        Sender evicted = findOldestSingleExport()
+                .filter(oldest -> nowNanos - oldest.seenNanos() > INACTIVE_NANOS)
+                .or(this::findSingleExportOfLargestPartition)
+                .orElseThrow();
+        return evict(evicted, leavesTombstone);
+    }
+
+    long repeatingBytes() {
+        return repeating.bytes;
+    }
+
+    /** Returns the repeating sender that is, or will be, silent first. */
+    Optional<Sender> firstToFallSilent() {
+        return Optional.ofNullable(repeating.firstSilentFirst.firstKey());
+    }
+
+    Optional<Sender> findOldestSingleExport() {
         Sender oldest = null;
-        Partition largest = EMPTY_PARTITION;
         for (Leaf<Integer, Partition> leaf : partitions) {
             for (int i = 0; i < leaf.size(); i++) {
                 Sender first = leaf.value(i).oldestFirst.firstKey();
                 oldest = first != null && (oldest == null || first.seenNanos() < oldest.seenNanos()) ? first : oldest;
+            }
+        }
+        return Optional.ofNullable(oldest);
+    }
+
+    /** Returns the oldest sender of the largest partition. */
+    Optional<Sender> findSingleExportOfLargestPartition() {
+        Partition largest = EMPTY_PARTITION;
+        for (Leaf<Integer, Partition> leaf : partitions) {
+            for (int i = 0; i < leaf.size(); i++) {
                 largest = leaf.value(i).bytes > largest.bytes ? leaf.value(i) : largest;
             }
         }
-        Sender evicted = oldest != null && nowNanos - oldest.seenNanos() > INACTIVE_NANOS
-                ? oldest
-                : Objects.requireNonNull(largest.oldestFirst.firstKey());
+        return Optional.ofNullable(largest.oldestFirst.firstKey());
+    }
+
+    Senders withoutOldestTombstone() {
+        SenderTombstones.Tombstone tombstone = tombstones.findOldest();
+        return withTombstones(tombstones.withoutOldestInPage(tombstone.page()))
+                .raiseWatermarks(tombstone.partition(), tombstone.startNanos(), tombstone.seenNanos());
+    }
+
+    Senders evict(Sender evicted, boolean leavesTombstone) {
         Senders rest = without(evicted.id());
         if (evicted.startNanos() == 0) {
             return rest;
@@ -181,6 +224,18 @@ public final class Senders {
      * @param sign 1 to add the sender, or -1 to remove it
      */
     private Senders addOrRemove(Sender sender, int sign, SortedTree<Long, Sender> nextById) {
+        if (sender.isRepeating()) {
+            SortedTree<Sender, Boolean> order = repeating.firstSilentFirst;
+            return new Senders(
+                    nextById,
+                    partitions,
+                    new Repeating(
+                            sign > 0 ? order.with(sender, true) : order.without(sender),
+                            repeating.bytes + sign * sender.bytes()),
+                    tombstones,
+                    bytes + sign * sender.bytes(),
+                    hash + sign * sender.hash());
+        }
         Partition partition = partitionAt(sender.partition());
         Partition next = new Partition(
                 sign > 0 ? partition.oldestFirst.with(sender, true) : partition.oldestFirst.without(sender),
@@ -189,6 +244,7 @@ public final class Senders {
         return new Senders(
                 nextById,
                 partitions.with(sender.partition(), next),
+                repeating,
                 tombstones,
                 bytes + sign * sender.bytes(),
                 hash + sign * sender.hash());

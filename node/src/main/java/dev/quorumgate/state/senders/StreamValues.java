@@ -1,6 +1,9 @@
 package dev.quorumgate.state.senders;
 
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
@@ -16,6 +19,10 @@ public final class StreamValues {
 
     private static final int INDEX_BYTES = Long.BYTES + Integer.BYTES;
 
+    // VarHandles avoid allocating a buffer for each step of a search.
+    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+
     private final byte[] packedBytes;
 
     /** Wraps an array in the format of {@link #packedBytes}. The array must not be modified afterwards. */
@@ -29,13 +36,13 @@ public final class StreamValues {
     }
 
     public int size() {
-        return ByteBuffer.wrap(packedBytes).getInt(0);
+        return (int) INTS.get(packedBytes, 0);
     }
 
     /** Returns the value of a stream; null if there is none. */
     public byte @Nullable [] get(long id) {
         int position = ceilingIndex(id);
-        return position < size() && idAt(position) == id ? valueAt(position) : null;
+        return hasIdAt(position, id) ? valueAt(position) : null;
     }
 
     /** Returns a copy with the given streams' values added or replaced. */
@@ -45,24 +52,36 @@ public final class StreamValues {
         }
         int size = size();
         int valueBytes = valueEndOffset(size - 1);
+        int[] positions = new int[changed.size()];
+        int i = 0;
         for (Map.Entry<Long, byte[]> entry : changed.entrySet()) {
-            byte[] old = get(entry.getKey());
-            size += old == null ? 1 : 0;
-            valueBytes += entry.getValue().length - (old == null ? 0 : old.length);
+            int position = ceilingIndex(entry.getKey());
+            positions[i++] = position;
+            if (hasIdAt(position, entry.getKey())) {
+                valueBytes -= valueEndOffset(position) - valueEndOffset(position - 1);
+            } else {
+                size++;
+            }
+            valueBytes += entry.getValue().length;
         }
         Writer next = new Writer(size, valueBytes);
         int position = 0;
+        i = 0;
         for (Map.Entry<Long, byte[]> entry : changed.entrySet()) {
-            for (int until = ceilingIndex(entry.getKey()); position < until; position++) {
+            for (int until = positions[i++]; position < until; position++) {
                 next.add(idAt(position), valueAt(position));
             }
-            position += position < size() && idAt(position) == entry.getKey() ? 1 : 0;
+            position += hasIdAt(position, entry.getKey()) ? 1 : 0;
             next.add(entry.getKey(), entry.getValue());
         }
         for (; position < size(); position++) {
             next.add(idAt(position), valueAt(position));
         }
         return new StreamValues(next.bytes.array());
+    }
+
+    private boolean hasIdAt(int position, long id) {
+        return position < size() && idAt(position) == id;
     }
 
     private int ceilingIndex(long id) {
@@ -79,11 +98,11 @@ public final class StreamValues {
     }
 
     private long idAt(int position) {
-        return ByteBuffer.wrap(packedBytes).getLong(indexEntryOffset(position));
+        return (long) LONGS.get(packedBytes, indexEntryOffset(position));
     }
 
     private int valueEndOffset(int position) {
-        return position < 0 ? 0 : ByteBuffer.wrap(packedBytes).getInt(indexEntryOffset(position) + Long.BYTES);
+        return position < 0 ? 0 : (int) INTS.get(packedBytes, indexEntryOffset(position) + Long.BYTES);
     }
 
     /** Returns the value at a position below {@link #size}. */

@@ -14,7 +14,15 @@ final class FilteredView {
     private FilteredView() {}
 
     static StateView of(StateView view, Predicate<GroupingKey> isKept) {
-        SortedTree<GroupingKey, Group> groups = view.byKey().filter(isKept);
+        return of(view, view.byKey().filter(isKept), isKept);
+    }
+
+    static StateView ofJob(StateView view, String job, Predicate<GroupingKey> isKept) {
+        Predicate<GroupingKey> isInJob = key -> key.job().equals(job);
+        return of(view, view.byKey().range(GroupingKey.ofJob(job), isInJob).filter(isKept), isInJob.and(isKept));
+    }
+
+    private static StateView of(StateView view, SortedTree<GroupingKey, Group> groups, Predicate<GroupingKey> isKept) {
         long series = 0;
         for (Leaf<GroupingKey, Group> leaf : groups) {
             for (int i = 0; i < leaf.size(); i++) {

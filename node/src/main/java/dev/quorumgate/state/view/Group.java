@@ -197,6 +197,13 @@ public record Group(
         return hasExports || rules.aggregationOf(key).isPresent();
     }
 
+    /** Returns whether the group has exports from before log format 13, so that it is unknown which families they wrote. */
+    public boolean lacksOrigins() {
+        return hasExports
+                && families.toList().stream()
+                        .noneMatch(family -> family.origin().isExport());
+    }
+
     /** Returns whether the last push succeeded; also true if there was no push. */
     public boolean isLastPushSuccessful() {
         return failure.timeNanos <= pushTimeNanos;

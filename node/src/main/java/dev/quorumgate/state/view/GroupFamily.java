@@ -5,6 +5,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.command.FamilyOrigin;
 import dev.quorumgate.state.series.SeriesTree;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -31,8 +32,13 @@ public final class GroupFamily {
     private final long createdSequence;
     private final long pushedAtNanos;
     private final long renewedNanos;
+    private final FamilyOrigin origin;
 
     public GroupFamily(MetricFamily family, long createdSequence, long pushedAtNanos, long renewedNanos) {
+        this(family, createdSequence, pushedAtNanos, renewedNanos, FamilyOrigin.PUSH);
+    }
+
+    GroupFamily(MetricFamily family, long createdSequence, long pushedAtNanos, long renewedNanos, FamilyOrigin origin) {
         this.metadata = family.metadata();
         this.metrics = family.metrics();
         this.tree = null;
@@ -42,6 +48,7 @@ public final class GroupFamily {
         this.createdSequence = createdSequence;
         this.pushedAtNanos = pushedAtNanos;
         this.renewedNanos = renewedNanos;
+        this.origin = origin;
     }
 
     public GroupFamily(
@@ -55,9 +62,11 @@ public final class GroupFamily {
         this.createdSequence = createdSequence;
         this.pushedAtNanos = pushedAtNanos;
         this.renewedNanos = renewedNanos;
+        this.origin = FamilyOrigin.PUSH;
     }
 
-    private GroupFamily(GroupFamily source, FamilyMetadata metadata, long createdSequence, long renewedNanos) {
+    private GroupFamily(
+            GroupFamily source, FamilyMetadata metadata, long createdSequence, long renewedNanos, FamilyOrigin origin) {
         this.metadata = metadata;
         this.metrics = source.metrics;
         this.tree = source.tree;
@@ -67,6 +76,7 @@ public final class GroupFamily {
         this.createdSequence = createdSequence;
         this.pushedAtNanos = source.pushedAtNanos;
         this.renewedNanos = renewedNanos;
+        this.origin = origin;
     }
 
     /**
@@ -80,7 +90,7 @@ public final class GroupFamily {
         }
         long[] latest = {renewedNanos};
         tree.byLabels().forEachEntry((labels, value) -> latest[0] = Math.max(latest[0], value.renewedNanos()));
-        return new GroupFamily(family(), createdSequence, pushedAtNanos, latest[0]);
+        return new GroupFamily(family(), createdSequence, pushedAtNanos, latest[0], origin);
     }
 
     public MetricFamily family() {
@@ -139,18 +149,26 @@ public final class GroupFamily {
         return renewedNanos;
     }
 
+    public FamilyOrigin origin() {
+        return origin;
+    }
+
+    public GroupFamily with(FamilyOrigin next) {
+        return next == origin ? this : new GroupFamily(this, metadata, createdSequence, renewedNanos, next);
+    }
+
     /** Returns a copy with a shared instance of equal metadata, and with the given {@link #createdSequence}. */
     public GroupFamily with(FamilyMetadata shared, long sequence) {
-        return new GroupFamily(this, shared, sequence, renewedNanos);
+        return new GroupFamily(this, shared, sequence, renewedNanos, origin);
     }
 
     public GroupFamily withRenewedNanos(long nanos) {
-        return new GroupFamily(this, metadata, createdSequence, nanos);
+        return new GroupFamily(this, metadata, createdSequence, nanos, origin);
     }
 
     /** Returns a copy with the series replaced. */
     public GroupFamily with(SeriesTree series) {
-        return new GroupFamily(metadata, series, createdSequence, pushedAtNanos, renewedNanos);
+        return new GroupFamily(metadata, series, createdSequence, pushedAtNanos, renewedNanos).with(origin);
     }
 
     /** Returns whether both families have the same type, representation and label sets, ignoring values. */
@@ -175,7 +193,9 @@ public final class GroupFamily {
     public long hash(GroupingKey key) {
         long hash = Hash64.mix(Hash64.mix(key.hash64(), metadata.hash64()), metricsHash);
         hash = Hash64.mix(Hash64.mix(hash, createdSequence), pushedAtNanos);
-        return renewedNanos == 0 ? hash : Hash64.mix(hash, renewedNanos); // earlier versions lack this field
+        // Earlier versions lack these fields.
+        hash = origin.isExport() ? Hash64.mix(hash, origin.code()) : hash;
+        return renewedNanos == 0 ? hash : Hash64.mix(hash, renewedNanos);
     }
 
     @Override
@@ -184,6 +204,7 @@ public final class GroupFamily {
                 && createdSequence == that.createdSequence
                 && pushedAtNanos == that.pushedAtNanos
                 && renewedNanos == that.renewedNanos
+                && origin == that.origin
                 && metricsHash == that.metricsHash
                 && family().equals(that.family());
     }

@@ -113,7 +113,7 @@ public final class History {
      * exist only in later log formats.
      */
     public boolean isEmpty() {
-        return jobs.isEmpty() && trash.byKey().isEmpty();
+        return jobs.isEmpty() && trash.byKey().isEmpty() && trash.earlier().isEmpty();
     }
 
     /** Returns the history's contribution to the state hash, or 0 if it is empty. */

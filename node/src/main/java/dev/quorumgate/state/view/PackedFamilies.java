@@ -4,6 +4,7 @@ import dev.quorumgate.common.text.CodePointOrder;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.state.command.FamilyOrigin;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.lang.ref.WeakReference;
@@ -42,6 +43,9 @@ public final class PackedFamilies extends GroupFamilies {
     private static final int PREFIX_LENGTH = METRIC_COUNT + Character.BYTES;
     private static final int END = PREFIX_LENGTH + Character.BYTES;
     private static final int HEADER_BYTES = END + Character.BYTES;
+
+    /** The size limit leaves the top two bits of the metric count free, so they hold the family's origin. */
+    private static final int COUNT_BITS = 14;
 
     // VarHandles avoid allocating a buffer for each family read.
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
@@ -189,7 +193,8 @@ public final class PackedFamilies extends GroupFamilies {
             out.put(family.metrics(), prefixes[i], family.metrics().length - prefixes[i])
                     .putLong(header + CREATED_SEQUENCE, family.createdSequence())
                     .putLong(header + PUSHED_AT, family.pushedAtNanos())
-                    .putChar(header + METRIC_COUNT, (char) family.metricCount())
+                    .putChar(
+                            header + METRIC_COUNT, (char) (family.origin().code() << COUNT_BITS | family.metricCount()))
                     .putChar(header + PREFIX_LENGTH, (char) prefixes[i])
                     .putChar(header + END, (char) out.position());
             hash = Hash64.mix(hash, family.fingerprint());
@@ -231,7 +236,8 @@ public final class PackedFamilies extends GroupFamilies {
                 MetricFamily.ofCanonical(metadata[position], metricsAt(position), metricCountAt(position)),
                 (long) LONGS.get(packed, header + CREATED_SEQUENCE),
                 (long) LONGS.get(packed, header + PUSHED_AT),
-                renewedNanos == null ? 0 : renewedNanos[position]);
+                renewedNanos == null ? 0 : renewedNanos[position],
+                FamilyOrigin.of(readUnsignedShort(header + METRIC_COUNT) >> COUNT_BITS));
     }
 
     private byte[] metricsAt(int position) {
@@ -246,7 +252,7 @@ public final class PackedFamilies extends GroupFamilies {
     }
 
     private int metricCountAt(int position) {
-        return readUnsignedShort(position * HEADER_BYTES + METRIC_COUNT);
+        return readUnsignedShort(position * HEADER_BYTES + METRIC_COUNT) & ((1 << COUNT_BITS) - 1);
     }
 
     private int readUnsignedShort(int offset) {

@@ -102,6 +102,7 @@ final class CommandDecoder {
             case RESTORE ->
                 new Command.Restore(
                         decodeKeys(command.getRestore().getKeysList()),
+                        command.getRestore().getDeletionsList(),
                         command.getRestore().getChecked(),
                         decode(command.getRestore().getLimits()));
             case CHANGE_SERIES -> decode(command.getChangeSeries());

@@ -136,8 +136,10 @@ final class CommandEncoder implements Command.Visitor<dev.quorumgate.proto.log.C
 
     @Override
     public dev.quorumgate.proto.log.Command visitRestore(Command.Restore restore) {
-        Restore.Builder encoded =
-                Restore.newBuilder().setChecked(restore.checked()).setLimits(encode(restore.limits()));
+        Restore.Builder encoded = Restore.newBuilder()
+                .addAllDeletions(restore.deletions())
+                .setChecked(restore.checked())
+                .setLimits(encode(restore.limits()));
         restore.keys().forEach(key -> encoded.addKeys(encode(key)));
         return newCommandBuilder().setRestore(encoded).build();
     }

@@ -5,8 +5,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.proto.log.Deletion;
 import dev.quorumgate.proto.log.SavedGroup.Settings;
 import dev.quorumgate.state.command.DeletionKind;
+import dev.quorumgate.state.command.FamilyOrigin;
 import dev.quorumgate.state.command.GroupBackupState;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * Converts a {@link GroupBackupState} to and from the {@code SavedGroup} protobuf message, which both the Raft log and
@@ -30,6 +33,7 @@ public final class GroupBackupStateCodec {
                 .setRenamed(saved.isRenamed())
                 .setGone(saved.isTombstone())
                 .setDeletion(encode(saved.deletion()));
+        saved.familyOrigins().forEach((name, origin) -> encoded.putFamilyOrigins(name, origin.code()));
         saved.pingSettings().map(GroupBackupStateCodec::encode).ifPresent(encoded::setStated);
         saved.jobSettings().map(GroupBackupStateCodec::encode).ifPresent(encoded::setSettingsOfJob);
         saved.runIntervals()
@@ -53,13 +57,19 @@ public final class GroupBackupStateCodec {
     }
 
     public static GroupBackupState decode(ByteString encoded) throws InvalidProtocolBufferException {
-        return decode(dev.quorumgate.proto.log.SavedGroup.parseFrom(encoded));
+        try {
+            return decode(dev.quorumgate.proto.log.SavedGroup.parseFrom(encoded));
+        } catch (IllegalStateException e) {
+            throw new InvalidProtocolBufferException(e);
+        }
     }
 
     static GroupBackupState decode(dev.quorumgate.proto.log.SavedGroup saved) {
         return new GroupBackupState(
                 saved.getSavedAtNanos(),
                 saved.getFamilyTimesMap(),
+                saved.getFamilyOriginsMap().entrySet().stream()
+                        .collect(Collectors.toMap(Map.Entry::getKey, origin -> FamilyOrigin.of(origin.getValue()))),
                 saved.getRunGaugesMap(),
                 saved.getRunsList().stream()
                         .map(run -> new GroupBackupState.SavedRun(

@@ -70,6 +70,8 @@ public final class OutcomeCodec {
                             .toList());
         } else if (outcome instanceof Outcome.RulesOutdated) {
             encoded.setOutdated(true);
+        } else if (outcome instanceof Outcome.SendersFull) {
+            encoded.setSendersFull(true);
         } else if (outcome instanceof Outcome.RetryTooLate) {
             encoded.setForgotten(true);
         } else if (outcome instanceof Outcome.Deferred) {
@@ -133,6 +135,9 @@ public final class OutcomeCodec {
         }
         if (encoded.getOutdated()) {
             return new Outcome.RulesOutdated();
+        }
+        if (encoded.getSendersFull()) {
+            return new Outcome.SendersFull();
         }
         if (encoded.hasUnfinished()) {
             return new Outcome.Unfinished(

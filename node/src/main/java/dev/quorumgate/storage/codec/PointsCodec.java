@@ -24,6 +24,8 @@ public final class PointsCodec {
     static Export.Points encode(Command.Points points) {
         Export.Points.Builder encoded = Export.Points.newBuilder()
                 .setFamily(FamilyCodec.encode(points.family()))
+                .setUpDownCounter(points.isUpDownCounter())
+                .setMerged(points.hasMergedPoints())
                 .setTemporality(
                         Export.Points.Temporality.valueOf(points.temporality().name()));
         points.streams()
@@ -61,7 +63,9 @@ public final class PointsCodec {
                     FamilyCodec.decode(points.getFamily()),
                     ExportedFamily.Temporality.valueOf(points.getTemporality().name()),
                     streams,
-                    pointKeys);
+                    pointKeys,
+                    points.getUpDownCounter(),
+                    points.getMerged());
         } catch (IllegalArgumentException e) {
             throw new IOException(e.getMessage(), e);
         }

@@ -7,6 +7,7 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.parse.protobuf.DecodedSize;
 import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.state.command.PushTimeGauges;
 import java.io.BufferedInputStream;
@@ -40,6 +41,9 @@ public final class PersistenceFile implements Closeable {
 
     private static final int TIME_BYTES_MIN = 1 + Long.BYTES + Integer.BYTES;
 
+    /** The memory for a grouping label, excluding the characters. */
+    private static final int LABEL_BYTES = 128;
+
     /** Thrown if a group in the file exceeds the caller's size limit. */
     public static final class GroupTooLargeException extends IOException {
         private static final long serialVersionUID = 1L;
@@ -55,15 +59,19 @@ public final class PersistenceFile implements Closeable {
     private final GobReader gob;
     private final int groupBytesMax;
 
+    /** The memory that one group may take once decoded, which is ten times its size or more. */
+    private final long groupMemoryMax;
+
     private GobReader.@Nullable MapType groupMapType;
     private long remainingGroups;
 
-    PersistenceFile(String name, InputStream stream, long size, int groupBytesMax) {
+    PersistenceFile(String name, InputStream stream, long size, int groupBytesMax, long groupMemoryMax) {
         this.name = name;
         this.stream = stream;
         this.in = new GobInput(stream, size);
         this.gob = new GobReader(in);
         this.groupBytesMax = groupBytesMax;
+        this.groupMemoryMax = groupMemoryMax;
     }
 
     /** Opens a persistence file read-only. The reader is unaffected if a running Pushgateway replaces the file. */
@@ -77,7 +85,8 @@ public final class PersistenceFile implements Closeable {
                     "'" + file + "'",
                     new BufferedInputStream(Channels.newInputStream(channel)),
                     channel.size(),
-                    groupBytesMax);
+                    groupBytesMax,
+                    Runtime.getRuntime().maxMemory());
         } catch (IOException e) {
             throw new IOException("cannot read " + FileFailure.describe(e), e);
         }
@@ -150,14 +159,12 @@ public final class PersistenceFile implements Closeable {
         private final List<Label> labels = new ArrayList<>();
         private final Map<String, MetricFamily> families = new TreeMap<>();
         private long latestNanos;
+        private long memoryBytes;
 
         PushgatewayGroup read(long type) throws IOException {
             gob.readStruct(type, field -> {
                 switch (field.name()) {
-                    case "Labels" ->
-                        gob.readMap(
-                                field.type(),
-                                map -> labels.add(new Label(readString(map.keyType()), readString(map.elementType()))));
+                    case "Labels" -> gob.readMap(field.type(), this::readLabel);
                     case "Metrics" -> gob.readMap(field.type(), this::readFamily);
                     default -> gob.skip(field.type());
                 }
@@ -173,6 +180,11 @@ public final class PersistenceFile implements Closeable {
             } catch (IllegalArgumentException e) {
                 throw in.malformedInputError(Utf16.truncate(String.valueOf(e.getMessage()), 200));
             }
+        }
+
+        private void readLabel(GobReader.MapType map) throws IOException {
+            chargeMemory(LABEL_BYTES);
+            labels.add(new Label(readString(map.keyType()), readString(map.elementType())));
         }
 
         private void readFamily(GobReader.MapType map) throws IOException {
@@ -192,6 +204,7 @@ public final class PersistenceFile implements Closeable {
         private MetricFamily parseFamily(String name, byte[] message) throws IOException {
             MetricFamily family;
             try {
+                chargeMemory(DecodedSize.estimate(MetricFamily.getDescriptor(), message, (bytes, from, to) -> {}));
                 family = MetricFamily.parseFrom(message);
             } catch (InvalidProtocolBufferException e) {
                 throw in.malformedInputError(describeFamily(name) + " is not a valid protobuf message");
@@ -231,7 +244,17 @@ public final class PersistenceFile implements Closeable {
                 throw new GroupTooLargeException("the group " + formatLabels() + " in " + name + " has more than "
                         + ByteCount.format(groupBytesMax));
             }
+            chargeMemory(2 * length); // the bytes, and their decoded copy
             return in.readBytes((int) length);
+        }
+
+        private void chargeMemory(long bytes) throws IOException {
+            memoryBytes += bytes;
+            if (memoryBytes > groupMemoryMax) {
+                throw new IOException("the group " + formatLabels() + " in " + name + " needs more than "
+                        + ByteCount.format(groupMemoryMax)
+                        + " of memory; raise the container memory limit, or -Xmx in QUORUMGATE_JAVA_OPTS");
+            }
         }
 
         private String describeFamily(String family) {

@@ -6,6 +6,7 @@ import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.store.FamilyRecord;
 import dev.quorumgate.proto.store.SeriesRecord;
+import dev.quorumgate.state.command.FamilyOrigin;
 import dev.quorumgate.state.series.SeriesTree;
 import dev.quorumgate.state.series.SeriesValue;
 import dev.quorumgate.state.view.GroupFamily;
@@ -58,7 +59,8 @@ final class FamilyRecords {
                 .setType(metadata.type().number())
                 .setHeldSince(stored.createdSequence())
                 .setPushedAtNanos(stored.pushedAtNanos())
-                .setRenewedNanos(stored.renewedNanos());
+                .setRenewedNanos(stored.renewedNanos())
+                .setOrigin(stored.origin().code());
         if (stored.tree() == null) {
             record.setMetrics(UnsafeByteOperations.unsafeWrap(stored.family().metrics()));
         }
@@ -104,7 +106,7 @@ final class FamilyRecords {
                 record.hasHelp() ? Optional.of(record.getHelp()) : Optional.empty(),
                 record.hasUnit() ? Optional.of(record.getUnit()) : Optional.empty());
         List<Map.Entry<byte[], SeriesValue>> familySeries = series.remove(name);
-        return familySeries == null
+        GroupFamily family = familySeries == null
                 ? new GroupFamily(
                         MetricFamily.ofCanonical(metadata, record.getMetrics().toByteArray()),
                         record.getHeldSince(),
@@ -116,5 +118,6 @@ final class FamilyRecords {
                         record.getHeldSince(),
                         record.getPushedAtNanos(),
                         record.getRenewedNanos());
+        return family.with(FamilyOrigin.of(record.getOrigin()));
     }
 }

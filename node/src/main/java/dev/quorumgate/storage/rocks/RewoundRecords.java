@@ -96,7 +96,11 @@ public final class RewoundRecords implements RecordCursor {
     private byte[] rewindRecord(byte[] key, byte[] oldValue) throws IOException {
         return switch (key[0]) {
             case StoreKeys.META -> rewindMeta(StoreRecords.decodeMeta(oldValue));
-            case StoreKeys.GROUP, StoreKeys.DELETED, StoreKeys.DELETED_SERIES, StoreKeys.GROUP_TOMBSTONE -> {
+            case StoreKeys.GROUP,
+                    StoreKeys.DELETED,
+                    StoreKeys.DELETED_EARLIER,
+                    StoreKeys.DELETED_SERIES,
+                    StoreKeys.GROUP_TOMBSTONE -> {
                 groupKey = key;
                 yield rewindGroup(GroupRecord.parseFrom(oldValue).toBuilder());
             }

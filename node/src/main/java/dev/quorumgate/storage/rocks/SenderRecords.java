@@ -19,6 +19,7 @@ final class SenderRecords {
                 .setStartNanos(sender.startNanos())
                 .setSeenNanos(sender.seenNanos())
                 .setHasReturned(sender.mayHaveBeenEvicted())
+                .setIntervalSeconds(sender.intervalSeconds())
                 .setValues(UnsafeByteOperations.unsafeWrap(sender.values().packedBytes()))
                 .build()
                 .toByteArray();
@@ -32,6 +33,7 @@ final class SenderRecords {
                 record.getStartNanos(),
                 record.getSeenNanos(),
                 record.getHasReturned(),
+                record.getIntervalSeconds(),
                 new StreamValues(record.getValues().toByteArray()));
     }
 

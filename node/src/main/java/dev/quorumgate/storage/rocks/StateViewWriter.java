@@ -125,6 +125,12 @@ final class StateViewWriter {
                 .visitDifferences(
                         before.trash().byKey(),
                         (group, old, current) -> writeDeletedGroup(StoreKeys.deletedGroupKey(group), old, current));
+        after.trash()
+                .earlier()
+                .visitDifferences(
+                        before.trash().earlier(),
+                        (id, old, current) -> writeDeletedGroup(
+                                StoreKeys.earlierDeletedGroupKey(id.deletion(), id.key()), old, current));
         after.trash().series().visitDifferences(before.trash().series(), (id, old, current) -> {
             GroupingKey group =
                     Objects.requireNonNull(current == null ? old : current).key();

@@ -33,6 +33,7 @@ final class StoreKeys {
     static final byte MARKS = 15; // sender tombstones
     static final byte RUN_COUNTERS = 16; // run counters
     static final byte GROUP_TOMBSTONE = 17; // group tombstones
+    static final byte DELETED_EARLIER = 18; // deleted totals whose group was deleted again
 
     /** Separates the family name from the labels in a series key. This byte never occurs in UTF-8. */
     private static final byte LABELS = (byte) 0xFF;
@@ -126,9 +127,17 @@ final class StoreKeys {
     }
 
     static byte[] deletedSeriesKey(long deletion, GroupingKey group) {
+        return buildDeletionKey(DELETED_SERIES, deletion, group);
+    }
+
+    static byte[] earlierDeletedGroupKey(long deletion, GroupingKey group) {
+        return buildDeletionKey(DELETED_EARLIER, deletion, group);
+    }
+
+    private static byte[] buildDeletionKey(byte kind, long deletion, GroupingKey group) {
         byte[] encoded = group.encoded();
         return ByteBuffer.allocate(1 + Long.BYTES + encoded.length + 2)
-                .put(DELETED_SERIES)
+                .put(kind)
                 .putLong(deletion)
                 .put(encoded)
                 .array();
@@ -185,11 +194,11 @@ final class StoreKeys {
      * series.
      */
     static boolean hasFamilies(byte[] key) {
-        return key[0] == GROUP || key[0] == DELETED || key[0] == DELETED_SERIES;
+        return key[0] == GROUP || key[0] == DELETED || key[0] == DELETED_SERIES || key[0] == DELETED_EARLIER;
     }
 
     static GroupingKey parseGroupingKey(byte[] groupKey) {
-        int start = groupKey[0] == DELETED_SERIES ? 1 + Long.BYTES : 1;
+        int start = groupKey[0] == DELETED_SERIES || groupKey[0] == DELETED_EARLIER ? 1 + Long.BYTES : 1;
         return GroupingKey.decode(Arrays.copyOfRange(groupKey, start, groupKey.length - 2));
     }
 

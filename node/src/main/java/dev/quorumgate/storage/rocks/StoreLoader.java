@@ -221,6 +221,8 @@ public final class StoreLoader {
             GroupingKey key = StoreKeys.parseGroupingKey(groupKey);
             switch (groupKey[0]) {
                 case StoreKeys.DELETED -> builder.addDeletedGroup(decodeDeletedGroup(key, record, families));
+                case StoreKeys.DELETED_EARLIER ->
+                    builder.addEarlierDeletedGroup(decodeDeletedGroup(key, record, families));
                 case StoreKeys.DELETED_SERIES -> builder.addDeletedSeries(decodeDeletedGroup(key, record, families));
                 default ->
                     builder.addGroup(

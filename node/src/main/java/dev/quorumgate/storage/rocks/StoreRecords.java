@@ -163,12 +163,17 @@ final class StoreRecords {
         return ImportedRecord.newBuilder()
                 .setDeletedAtNanos(entry.deletedAtNanos())
                 .setSequence(entry.sequence())
+                .setSourcePushTime(entry.version().pushSeconds())
+                .setSourceSeries(entry.version().series())
                 .build()
                 .toByteArray();
     }
 
     static ImportedKeys.Entry decodeImportedKey(byte[] value) throws InvalidProtocolBufferException {
         ImportedRecord record = ImportedRecord.parseFrom(value);
-        return new ImportedKeys.Entry(record.getDeletedAtNanos(), record.getSequence());
+        return new ImportedKeys.Entry(
+                record.getDeletedAtNanos(),
+                record.getSequence(),
+                new ImportedKeys.SourceVersion(record.getSourcePushTime(), record.getSourceSeries()));
     }
 }

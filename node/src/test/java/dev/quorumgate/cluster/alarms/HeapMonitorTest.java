@@ -293,6 +293,21 @@ class HeapMonitorTest {
     }
 
     @Test
+    void checksMoreOftenWhileHeapFillsQuickly() {
+        for (used = 50; used <= 60; used += 2) {
+            runChecks(1);
+            assertThat(monitor.periodMillis()).isEqualTo(250);
+        }
+
+        used = 70;
+        runChecks(1);
+        assertThat(monitor.periodMillis()).isEqualTo(50);
+
+        runChecks(10);
+        assertThat(monitor.periodMillis()).isEqualTo(250);
+    }
+
+    @Test
     void checksLessOftenOnlyWhileMuchOfTheHeapIsFree() {
         HeapMonitor large = new HeapMonitor(() -> used, contents, 1000L << 20, this::simulateGc, reads, "n1", registry);
         used = 500L << 20;

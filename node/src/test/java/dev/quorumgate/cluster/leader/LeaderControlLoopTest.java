@@ -39,7 +39,7 @@ class LeaderControlLoopTest {
     private final FakePeers peers = new FakePeers();
     private final AlarmRegistry registry = new AlarmRegistry(clock, () -> {});
     private final PushAdmission admission = new PushAdmission(
-            TABLE_BYTES, TABLE_BYTES, () -> new NodeReport.Heap(new HeapBudgets(HEAP), false), () -> {});
+            TABLE_BYTES, TABLE_BYTES, () -> new NodeReport.Heap(new HeapBudgets(HEAP), 0, false), () -> {});
     private final SampleReport n2 = sampleReport("n2");
     private final SampleReport n3 = sampleReport("n3");
     private final SampleReport n4 = sampleReport("n4");
@@ -370,6 +370,6 @@ class LeaderControlLoopTest {
     }
 
     private static TableQuota quotaForHeap(long heapBytes) {
-        return new HeapBudgets(heapBytes).tableQuota(TABLE_BYTES, false);
+        return new HeapBudgets(heapBytes).tableQuota(TABLE_BYTES, 0, false);
     }
 }

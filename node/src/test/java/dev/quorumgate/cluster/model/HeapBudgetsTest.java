@@ -56,13 +56,14 @@ class HeapBudgetsTest {
     void tableQuotasShrinkToQuarterUnderMemoryPressure() {
         HeapBudgets budgets = new HeapBudgets(64 << 20);
 
-        assertThat(budgets.tableQuota(16 << 20, false)).isEqualTo(new TableQuota(4 << 20, 5 << 20, 16_384));
-        assertThat(budgets.tableQuota(16 << 20, true)).isEqualTo(new TableQuota(1 << 20, 5 << 18, 4096));
+        assertThat(budgets.tableQuota(16 << 20, 3 << 20, false))
+                .isEqualTo(new TableQuota(4 << 20, 5 << 20, 16_384, 11 << 20));
+        assertThat(budgets.tableQuota(16 << 20, 0, true)).isEqualTo(new TableQuota(1 << 20, 5 << 18, 4096));
     }
 
     @Test
     void senderQuotaCanBeRaisedToQuarterOfHeap() {
-        assertThat(new HeapBudgets(512 << 20).tableQuota(100 << 20, false).senderBytes())
+        assertThat(new HeapBudgets(512 << 20).tableQuota(100 << 20, 0, false).senderBytes())
                 .isEqualTo(128 << 20);
     }
 

@@ -50,6 +50,8 @@ final class FormatConstants {
             "LogFormat.OLDEST_PEER_VERSION",
             // Recorded and since deleted. It only chose the format to write.
             "RulesCodec.SCHEDULE_OF_FORMAT_7",
+            // Recorded and since deleted. Only reads used it.
+            "UniqueHashFinder",
             // Human-readable messages and their length limits.
             "ExportExecutor.EVICTED_SENDER_MESSAGE",
             "Hint.Repeated",
@@ -73,8 +75,14 @@ final class FormatConstants {
             "RetainedSizeEstimator",
             "ReservedFamilies.TYPES",
             "RunHistory.RecordedWarning.STALE_AFTER_NANOS",
+            "Selection.STRING_SPEEDUP",
+            "SelectorBuilder",
+            "SelectorIndex",
             "SelectorParser",
             "SeriesChangeBuilder",
+            // Shortcuts with the same results as RE2J.
+            "Glob",
+            "GlobPattern",
             // Enums whose names are not stored.
             "Command.Scope",
             "Command.SeriesAction",

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -23,6 +24,37 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SortedTreeTest {
     static IntStream seeds() {
         return IntStream.range(0, 200);
+    }
+
+    @Test
+    void leavesMapOnlyChangedValues() {
+        Random random = new Random(1);
+        SortedTree<Integer, String> tree = SortedTree.empty(Comparator.naturalOrder());
+        for (int step = 0; step < 2000; step++) {
+            int key = random.nextInt(500);
+            // Removals would merge leaves, which starts over.
+            tree = tree.with(key, "v" + step);
+            assertThat(mapAndListEvaluated(tree, 0)).containsExactly("v" + step);
+        }
+        assertThat(mapAndListEvaluated(
+                        tree.without(Objects.requireNonNull(tree.firstKey())).filter(key -> key % 3 > 0), 0))
+                .isEmpty();
+        assertThat(mapAndListEvaluated(tree, 1)).hasSize(tree.size());
+    }
+
+    private static List<String> mapAndListEvaluated(SortedTree<Integer, String> tree, long version) {
+        List<String> evaluated = new ArrayList<>();
+        for (Leaf<Integer, String> leaf : tree) {
+            List<String> results = leaf.mapValues(String.class, version, value -> {
+                evaluated.add(value);
+                return value + "!";
+            });
+            assertThat(IntStream.range(0, leaf.size())
+                            .mapToObj(i -> leaf.value(i) + "!")
+                            .toList())
+                    .isEqualTo(results);
+        }
+        return evaluated;
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -55,6 +87,9 @@ class SortedTreeTest {
 
         assertThat(contentOf(tree)).isEqualTo(expected);
         assertThat(tree.size()).isEqualTo(expected.size());
+        int from = random.nextInt(keys);
+        int to = from + random.nextInt(keys);
+        assertThat(contentOf(tree.range(from, key -> key >= from && key < to))).isEqualTo(expected.subMap(from, to));
         assertThat(tree.firstKey()).isEqualTo(expected.isEmpty() ? null : expected.firstKey());
         for (int key = -1; key <= keys; key++) {
             assertThat(tree.get(key)).isEqualTo(expected.get(key));

@@ -78,7 +78,7 @@ class ChangingLabelsTest {
     @Test
     void oldRunsHideNeitherStoppedHostNorOtherTeam() throws IOException {
         server.applyRules(RULE.formatted(""));
-        pushRunsWithRandomIds("/team/x", RelevantGroupSelector.OVERDUE_MAX + 200, 10);
+        pushRunsWithRandomIds("/team/x", CheckSampler.OVERDUE_MAX + 200, 10);
         scene.backdate("9H").put("/metrics/job/a/instance/db", "m 1\n");
         scene.backdate("8H").put("/metrics/job/a/instance/db", "m 1\n");
         scene.backdate("7H").put("/metrics/job/a/team/y", "m 1\n");
@@ -98,6 +98,7 @@ class ChangingLabelsTest {
         agent/x/build/HOUR ._._X___; agent/y/build/HOUR _._._...             | agent, build
         instance/db-1 ....____; instance/db-2 ........                       |
         instance/db-1 _______X; instance/db-2 _______.                       |
+        instance/db-1 ___.____; instance/db-2 ___.____                       |
         env/prod ___.____; env/staging ___.____                              |
         project/a ..X_____; project/b _____...                               |
         env/prod ...X____; env/staging ____....                              |

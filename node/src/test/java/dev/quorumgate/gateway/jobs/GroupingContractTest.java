@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -39,7 +40,7 @@ class GroupingContractTest {
         List<Object> states = new ArrayList<>();
         new RandomHistory(seed, VALUE_FORMATS.get(valueFormat), VALUE_FORMATS.get(valueFormat), setsRunLabels)
                 .simulate(10, evaluator -> {
-                    JobEvaluation evaluation = evaluator.evaluate(RandomHistory.JOB);
+                    JobEvaluation evaluation = evaluator.evaluate(RandomHistory.JOB, 1, Set.of());
                     states.add(evaluation.checks().stream()
                             .map(check ->
                                     check.check().latestGroup().lastActivityNanos() + " " + evaluation.stateOf(check))

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
-import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestReplica;
@@ -12,7 +11,6 @@ import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.StoreLimits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -59,15 +57,13 @@ class JobFastPathsTest {
             }
             JobEvaluator evaluator =
                     new JobEvaluator(replica.view(), Permissions.ALL, now().plusSeconds(random.nextInt(9000)));
-            evaluator
-                    .reader()
-                    .scanJobs(
-                            /* onlyProblems= */ false, (job, state, lastRunNanos) -> {
-                                seenStates.add(evaluator.evaluate(job).state());
-                                assertThat(state)
-                                        .as(job)
-                                        .isIn(null, evaluator.evaluate(job).state());
-                            });
+            evaluator.scanJobs(
+                    /* onlyProblems= */ false, (job, state, lastRunNanos) -> {
+                        seenStates.add(evaluator.evaluate(job, 0, Set.of()).state());
+                        assertThat(state)
+                                .as(job)
+                                .isIn(null, evaluator.evaluate(job, 0, Set.of()).state());
+                    });
             replica.advanceTime(Duration.ofHours(1));
         }
         assertThat(seenStates).containsExactlyInAnyOrder(Job.State.NEW, Job.State.OK, Job.State.OVERDUE);
@@ -88,12 +84,12 @@ class JobFastPathsTest {
 
     /** Compares the job list and the scrape with an evaluation that uses no fast path, prefilter or sampling. */
     private static void assertAgreesWithAllGroups(JobEvaluator evaluator, String description) {
-        JobEvaluation full = new JobEvaluation(
-                evaluator.reader().read("etl", 1, EnumSet.allOf(GroupRuns.Presence.class)), evaluator.now());
-
+        JobEvaluation full = evaluator.evaluate("etl", 0, EnumSet.allOf(GroupRuns.Presence.class));
         assertThat(JobProblems.of(evaluator).alerts())
                 .as(description)
-                .containsExactlyInAnyOrderElementsOf(JobAlert.of(full));
+                .containsExactlyInAnyOrderElementsOf(JobAlert.of(full).stream()
+                        .map(alert -> alert.at(evaluator.now()))
+                        .toList());
         assertThat(JobList.of(evaluator, any -> true).count(full.state()))
                 .as(description)
                 .isEqualTo(full.jobExists() ? 1 : 0);
@@ -109,14 +105,14 @@ class JobFastPathsTest {
         }
         List<Job.State> states = new ArrayList<>();
 
-        new JobReader(replica.view(), Permissions.ALL, now())
+        new JobEvaluator(replica.view(), Permissions.ALL, now())
                 .scanJobs(/* onlyProblems= */ false, (job, state, last) -> states.add(state));
 
         assertThat(states).containsExactly(Job.State.OK);
     }
 
     @Test
-    void jobWithManyTasksIsEvaluatedFromLatestRunsOnly() {
+    void jobWithManyTasksIsEvaluatedFromFewOfThem() {
         for (int run = 0; run < 40; run++) {
             String id = "" + run;
             replica.advanceTime(Duration.ofHours(1));
@@ -126,11 +122,10 @@ class JobFastPathsTest {
         }
 
         assertThat(new JobEvaluator(replica.view(), Permissions.ALL, now())
-                        .evaluate("a")
+                        .evaluate("a", 0, Set.of())
                         .snapshot()
                         .checks())
-                .hasSize(120)
-                .allMatch(check -> check.groups().size() == RunTimeline.LENGTH + 1);
+                .hasSizeLessThan(30);
         assertThat(JobProblems.of(replica.view(), now()).alerts())
                 .singleElement()
                 .asString()
@@ -160,9 +155,9 @@ class JobFastPathsTest {
         replica.applyAll(IntStream.range(0, 3000)
                 .mapToObj(i -> TestPushes.put(TestPushes.key("a", label, "h" + i, otherLabel, "" + i)))
                 .toList());
-        JobSnapshot snapshot = new JobReader(replica.view(), Permissions.ALL, now())
-                .read("a", RelevantGroupSelector.LATEST_MAX, Set.of());
-
+        JobSnapshot snapshot = new JobEvaluator(replica.view(), Permissions.ALL, now())
+                .evaluate("a", 1, Set.of())
+                .snapshot();
         assertThat(snapshot.checks()).hasSizeLessThan(300);
         assertThat(job("a").checkCount()).isEqualTo(3000);
     }
@@ -261,19 +256,6 @@ class JobFastPathsTest {
     }
 
     private void ping(String job, String host, int exitCode, Map<String, List<String>> settings) {
-        replica.run(new Command.Ping(
-                TestPushes.key(job, "instance", host),
-                Command.Signal.EXIT,
-                exitCode,
-                0,
-                "",
-                "",
-                JobSettingsParser.parse(settings).settings(),
-                "",
-                "",
-                "",
-                true,
-                StoreLimits.UNLIMITED,
-                "test"));
+        replica.run(RandomFleet.ping(TestPushes.key(job, "instance", host), Command.Signal.EXIT, exitCode, settings));
     }
 }

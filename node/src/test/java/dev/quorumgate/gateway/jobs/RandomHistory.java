@@ -1,6 +1,5 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedMetric;
@@ -11,7 +10,6 @@ import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.StoreLimits;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -134,20 +132,7 @@ final class RandomHistory {
     private void ping(GroupingKey key, Command.Signal signal) {
         replica.advanceTime(Duration.ofSeconds(2));
         if (pings) {
-            replica.run(new Command.Ping(
-                    key,
-                    signal,
-                    0,
-                    0,
-                    "",
-                    "",
-                    JobSettingsParser.parse(parameters).settings(),
-                    "",
-                    "",
-                    "",
-                    true,
-                    StoreLimits.UNLIMITED,
-                    "test"));
+            replica.run(RandomFleet.ping(key, signal, parameters));
         }
     }
 

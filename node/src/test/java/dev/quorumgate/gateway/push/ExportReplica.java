@@ -6,6 +6,8 @@ import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.request.RefusalReason;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -15,6 +17,7 @@ import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushPolicy;
+import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.codec.CommandCodec;
 import dev.quorumgate.storage.codec.OutcomeCodec;
@@ -26,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * A test fixture that sends OTLP exports through a {@link PushService} to a {@link TestReplica}. Commands and outcomes
@@ -36,6 +40,7 @@ public final class ExportReplica implements StateReader {
     private final PushService service;
 
     public ExportReplica(long senderBytesMax) {
+        lendToSenders(0);
         service = new PushService(
                 new PushSettings(NameRules.LEGACY, PushPolicy.CHECKED, false, 8 << 20, senderBytesMax),
                 this,
@@ -60,6 +65,24 @@ public final class ExportReplica implements StateReader {
 
     public ExportResult export(ExportMetricsServiceRequest request) {
         return export(OtlpEncoding.PROTOBUF, request.toByteArray());
+    }
+
+    /** Exports a request, and returns empty if the sender must retry because the cluster has no memory for it. */
+    public Optional<ExportResult> tryExport(ExportMetricsServiceRequest request) {
+        try {
+            return Optional.of(export(request));
+        } catch (CompletionException e) {
+            assertThat(e.getCause()).isInstanceOfSatisfying(RequestException.class, refusal -> {
+                assertThat(refusal.reason()).isEqualTo(RefusalReason.UNAVAILABLE);
+                assertThat(refusal.message()).contains("no memory to track another process");
+            });
+            return Optional.empty();
+        }
+    }
+
+    /** Lets live senders grow to the given size, as if the groups left that much heap free. */
+    public void lendToSenders(long bytes) {
+        replica.limitTables(new TableQuota(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, bytes));
     }
 
     public ExportResult export(OtlpEncoding encoding, byte[] body) {

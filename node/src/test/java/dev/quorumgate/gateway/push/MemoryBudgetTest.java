@@ -26,6 +26,17 @@ class MemoryBudgetTest {
     }
 
     @Test
+    void loneRequestBorrowsOnlyFreeHeap() {
+        budget.limitBorrowing(() -> 150);
+        try (MemoryBudget.Lease lease = budget.newLease()) {
+            lease.acquire(150);
+
+            assertThatThrownBy(() -> lease.acquire(1))
+                    .hasMessageContaining("the 150 bytes of memory that the stored data leaves free");
+        }
+    }
+
+    @Test
     void rejectedReservationHoldsNoMemory() {
         try (MemoryBudget.Lease first = budget.newLease();
                 MemoryBudget.Lease second = budget.newLease()) {
@@ -60,7 +71,7 @@ class MemoryBudgetTest {
             assertThatThrownBy(() -> large.acquire(1))
                     .isInstanceOf(RequestException.class)
                     .hasMessageStartingWith(
-                            "the request may need 201 bytes of memory, and this node allows 200 per request; push less");
+                            "the request may need more than the 200 bytes of memory that this node allows per request; push less");
             assertThatThrownBy(() -> small.acquire(2)).isInstanceOf(RequestException.class);
         }
         try (MemoryBudget.Lease next = budget.newLease()) {

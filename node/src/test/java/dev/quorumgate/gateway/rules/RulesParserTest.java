@@ -4,10 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.storage.codec.RulesCodec;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RulesParserTest {
     @ParameterizedTest
@@ -84,6 +89,51 @@ class RulesParserTest {
         assertThatThrownBy(
                         () -> RulesParser.parse("rules:\n" + "- {match: 'job=~\"a{900}\"', max_groups: 1}\n".repeat(6)))
                 .hasMessageContaining("too large in total");
+    }
+
+    @Test
+    void limitsWhatAliasesRepeat() throws InvalidRulesException {
+        String schedule = "rules:\n- {match: '{}', schedule: &s '" + "1,".repeat(5000) + "1 * * * *'}\n";
+        String alias = "- {match: '{}', schedule: *s}\n";
+
+        assertThat(RulesParser.parse(schedule + alias.repeat(26)).list()).hasSize(27);
+        assertThatThrownBy(() -> RulesParser.parse(schedule + alias.repeat(27)))
+                .hasMessageStartingWith("29:27: the aliases up to here repeat more than 262144 characters");
+        assertThatThrownBy(() ->
+                        RulesParser.parse("a: &a ''\nb: &b [" + "*a,".repeat(500) + "]\nc: [" + "*b,".repeat(40) + "]"))
+                .hasMessageContaining("the aliases up to here repeat");
+        assertThat(RulesParser.parse("rules:\n- {match: '{}', labels: &l {team: a}}\n"
+                                + "- {match: '{}', labels: *l}\n".repeat(199))
+                        .list())
+                .hasSize(200);
+        assertThatThrownBy(() -> RulesParser.parse("rules: &a [*a]"))
+                .hasMessage("1:12: an alias must not be inside the value of its anchor");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"x{990}", "\\pL\\pL\\pL\\pL"})
+    void limitsPatternsOfConditions(String pattern) throws InvalidRulesException {
+        String rules = "rules:\n- {match: '{}', failed_when: &c 'a{b=~`%s`} > 0'}\n"
+                + "- {match: '{}', failed_when: [*c, *c, *c]}\n".repeat(199);
+
+        assertThat(RulesParser.parse(rules.replace("%s", "(failed|aborted|timeout)-.*"))
+                        .list())
+                .hasSize(200);
+        assertThatThrownBy(() -> RulesParser.parse(rules.replace("%s", pattern)))
+                .hasMessageContaining("too large in total");
+    }
+
+    @Test
+    void storedDocumentBeyondLimitsOpens() throws InvalidRulesException {
+        String rule = "- {match: '{}', failed_when: 'a{b=~`x{990}`} > 0'}\n";
+        Rules stored = new Rules(
+                "rules:\n" + rule.repeat(110),
+                Collections.nCopies(
+                        110, RulesParser.parse("rules:\n" + rule).list().get(0)),
+                List.of());
+
+        assertThatThrownBy(() -> RulesParser.parse(stored.text())).hasMessageContaining("too large in total");
+        assertThat(RulesCodec.decode(RulesCodec.encode(stored))).isEqualTo(stored);
     }
 
     @Test

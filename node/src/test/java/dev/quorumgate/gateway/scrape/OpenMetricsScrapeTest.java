@@ -92,6 +92,27 @@ class OpenMetricsScrapeTest {
     }
 
     @Test
+    void fallbackCausedByAnotherJobKeepsSampleLines() throws IOException {
+        TestGateway gateway = new TestGateway()
+                .push(
+                        "a",
+                        semicolonsToNewlines("# TYPE h histogram;h_bucket{le=\"1.0\"} 1;h_sum 1;h_count 1;"
+                                + "# TYPE s summary;s{quantile=\"0.0\"} 1;s_sum 1;s_count 1"));
+        String openMetrics = gateway.scrapeText(PROMETHEUS_3);
+
+        String text = gateway.push("b", semicolonsToNewlines("# TYPE rows counter;rows 1"))
+                .scrapeText(PROMETHEUS_3);
+
+        assertThat(openMetrics).contains("le=\"1\"", "quantile=\"0\"").endsWith("# EOF\n");
+        assertThat(text).doesNotContain("# EOF");
+        assertThat(text.lines())
+                .containsAll(openMetrics
+                        .lines()
+                        .filter(line -> !line.startsWith("#"))
+                        .toList());
+    }
+
+    @Test
     void resumesOpenMetricsOnceAllMetricsAreRepresentable() throws IOException {
         TestGateway gateway = new TestGateway().push("a", semicolonsToNewlines("# TYPE c_total counter;c_total -1"));
         Scrape before = gateway.newScrape(TestGateway.OPENMETRICS);

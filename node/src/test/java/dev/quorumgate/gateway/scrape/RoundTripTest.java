@@ -15,7 +15,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -44,6 +46,7 @@ class RoundTripTest {
                         .filter(family -> !family.getName().startsWith("push_")))
                 .containsExactlyInAnyOrderElementsOf(pushed.stream()
                         .map(family -> withGroupingLabels(family, "a"))
+                        .flatMap(RoundTripTest::splitClassicAndNative)
                         .toList());
         assertThat(gatewayWithPush(TestGateway.DELIMITED, scraped).scrape(TestGateway.DELIMITED + UTF8))
                 .isEqualTo(scraped);
@@ -96,6 +99,15 @@ class RoundTripTest {
         metrics.sort(Comparator.comparingInt(Metric::getLabelCount)
                 .thenComparing(RoundTripTest::labelValues, RoundTripTest::compareLabelValues));
         return labelled.addAllMetric(metrics).build();
+    }
+
+    private static Stream<MetricFamily> splitClassicAndNative(MetricFamily family) {
+        return family.getMetricList().stream()
+                .collect(Collectors.groupingBy(metric -> metric.getHistogram().hasSchema()))
+                .values()
+                .stream()
+                .map(metrics ->
+                        family.toBuilder().clearMetric().addAllMetric(metrics).build());
     }
 
     static List<MetricFamily> parseFamilies(byte[] body) throws IOException {

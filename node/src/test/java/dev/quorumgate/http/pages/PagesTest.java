@@ -250,7 +250,15 @@ class PagesTest extends SharedServer {
     }
 
     @ParameterizedTest(name = "{0} families of {1} series with {2} buckets, and labels of {3} characters")
-    @CsvSource({"1, 1000, 0, 40", "500, 3, 0, 40", "4, 100, 12, 40", "1, 20, 500, 10", "1, 2, 30, 8000"})
+    @CsvSource({
+        "1, 1000, 0, 40",
+        "500, 3, 0, 40",
+        "4, 100, 12, 40",
+        "1, 20, 500, 10",
+        "1, 2, 30, 8000",
+        "150, 3, 12, 40",
+        "150, 1, 30, 40"
+    })
     void pageOfLargeGroupStaysUnder300Kb(int families, int series, int buckets, int length) throws IOException {
         StringBuilder body = new StringBuilder();
         for (int f = 0; f < families; f++) {
@@ -272,6 +280,42 @@ class PagesTest extends SharedServer {
 
             assertThat(large.get("/group?job=a").body().length).isLessThan(300_000);
         }
+    }
+
+    @ParameterizedTest(name = "{0} histograms of {1} series")
+    @CsvSource({"2, 13", "40, 1"})
+    void histogramsHideNoValueOfLaterMetrics(int families, int series) throws IOException {
+        StringBuilder body = new StringBuilder("z{x=\"a\"} 4711\nz{x=\"b\"} 4712\nzz 4713\n");
+        for (int f = 0; f < families; f++) {
+            body.append("# TYPE h%d histogram\n".formatted(f));
+            for (int s = 0; s < series; s++) {
+                for (int b = 0; b < 14; b++) {
+                    body.append("h%d_bucket{x=\"%d\",le=\"%d\"} 0\n".formatted(f, s, b));
+                }
+                body.append("h%d_count{x=\"%d\"} %d\n".formatted(f, s, 9000 + f));
+            }
+        }
+        server.put("/metrics/job/a", body.toString());
+
+        String page = server.get("/group?job=a").text();
+
+        assertThat(page).contains(">4711<", ">4712<", ">4713<", "not shown; see the exposition text");
+        for (int f = 0; f < families; f++) {
+            assertThat(page).containsPattern(">" + (9000 + f) + "(<| observations)");
+        }
+    }
+
+    @Test
+    void showsCloseBucketBoundsExactly() throws IOException {
+        server.put("/metrics/job/a", """
+                # TYPE h histogram
+                h_bucket{le="0.99995"} 1
+                h_bucket{le="0.99999"} 2
+                h_bucket{le="1"} 3
+                h_count 3
+                """);
+
+        assertThat(server.get("/group?job=a").text()).contains("≤ 0.99995<", ">0.99995 to 0.99999<", ">0.99999 to 1<");
     }
 
     @Test

@@ -306,7 +306,7 @@ class ApiV2Test extends SharedServer {
     void rejectsTooExpensiveRegexMatchers(String method, String extraQuery) throws IOException {
         server.put("/metrics/job/" + "a".repeat(500_000), "");
         int commands = server.log.commands().size();
-        String query = encodeQuery("match=job=~\"(?:a?){480}z\"");
+        String query = encodeQuery("match=job=~\"(?:a?){480}a\"");
 
         Reply reply = server.request(method, GROUPS + "?" + query + (extraQuery == null ? "" : extraQuery), "");
 

@@ -43,6 +43,29 @@ class SearchTest extends SharedServer {
         assertThat(server.get(searchUrl(search)).text()).contains("\"total\":" + count + ",");
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', quoteCharacter = '§', textBlock = """
+            wait_seconds_bucket             | 1
+            WAIT_seconds_sum                | 1
+            wait_seconds_count{job="h"}     | 1
+            wait_seconds_                   | 1
+            wait_seconds_buc                | 1
+            seconds_count                   | 2
+            pause_seconds_sum               | 1
+            _bucket                         | 1
+            pause_seconds_bucket            | 0
+            size_bytes_count                | 0
+            wait_count                      | 0
+            wait_seconds_counts             | 0
+            bucket                          | 0
+            """)
+    void findsHistogramsAndSummariesBySampleNames(String search, int count) throws IOException {
+        server.put("/metrics/job/h", "# TYPE Wait_seconds histogram\nWait_seconds_sum 1\nWait_seconds_count 1\n");
+        server.put("/metrics/job/s", "# TYPE pause_seconds summary\npause_seconds_sum 1\npause_seconds_count 1\n");
+
+        findsGroupsByWordsAndMatchers(search, count);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"job=", "job=\"etl", "job=~(", "job=~a{2}", "a b c d e f g h i j k"})
     void rejectsInvalidSearch(String search) throws IOException {

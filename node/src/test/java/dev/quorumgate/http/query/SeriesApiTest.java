@@ -121,7 +121,7 @@ class SeriesApiTest {
     void rejectsTooExpensiveRegexSelector() throws IOException {
         server.post("/metrics" + GROUP, "m{a=\"" + "a".repeat(200_000) + "\"} 1\n");
 
-        assertThat(delete("m{a=~\"(?:a?){480}z\"}", "").text()).contains("too long to match the series");
+        assertThat(delete("m{a=~\"(?:a?){480}a\"}", "").text()).contains("too long to match the series");
     }
 
     @Test

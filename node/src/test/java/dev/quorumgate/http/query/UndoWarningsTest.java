@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Goal: the operator is warned if restoring a total causes a spike in {@code increase()}, and if deleting a group again
- * evicts its earlier version from the trash.
+ * evicts its earlier version from the trash, which never happens to totals.
  */
 class UndoWarningsTest {
     private static final String SHOP = "--match={job=\"shop\"}";
@@ -52,7 +52,33 @@ class UndoWarningsTest {
     }
 
     @Test
-    void warnsThatSecondDeletionEvictsFirstFromTrash() throws IOException {
+    void listsAndRestoresEachDeletionOfTotals() throws IOException {
+        String undoFirst = scene.runCli("group", "delete", SHOP)
+                .err()
+                .split("hours: quorumgate ", 2)[1]
+                .strip();
+        for (int count : List.of(20, 3)) {
+            push("errors_total{code=\"500\"} " + count + "\n");
+            assertThat(scene.runCli("group", "delete", SHOP).err()).doesNotContain("warning");
+        }
+        assertThat(scene.getJson("trash").get("group_count").asInt()).isEqualTo(3);
+
+        assertThat(scene.runCli(undoFirst.split(" ", -1)).exitCode()).isZero();
+        assertThat(scene.scrapeSamples("errors_total"))
+                .singleElement()
+                .asString()
+                .endsWith(" 100000");
+        assertThat(scene.runCli("group", "restore", "--all").exitCode()).isZero();
+        assertThat(scene.scrapeSamples("errors_total"))
+                .singleElement()
+                .asString()
+                .endsWith(" 100023");
+        assertThat(scene.getJson("trash").get("group_count").asInt()).isZero();
+    }
+
+    @Test
+    void warnsThatSecondDeletionOfPlainGroupEvictsFirstFromTrash() throws IOException {
+        scene.backdate("0S").applyRules("rules: [{match: '{}', aggregate: false}]");
         assertThat(scene.runCli("group", "delete", SHOP).err()).doesNotContain("warning");
         push("queue 2\n");
 

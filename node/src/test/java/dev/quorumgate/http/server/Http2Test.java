@@ -56,6 +56,22 @@ class Http2Test {
     }
 
     @Test
+    void chargesLongHeadersToTheirBudget() throws Exception {
+        String longPath = "/-/healthy?" + "a".repeat(20_000);
+        try (TestServer server = start(TestServer.builder());
+                Http2Client client = new Http2Client(server)) {
+            assertThat(client.startRequest("GET", longPath, false).awaitStatus())
+                    .isEqualTo(200);
+            server.exhaustHeaderMemory();
+
+            assertThat(client.startRequest("GET", longPath, false).awaitStatus())
+                    .isEqualTo(503);
+            assertThat(client.startRequest("GET", "/-/healthy", false).awaitStatus())
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
     void pausedStreamsDoNotBlockActiveStream() throws Exception {
         try (TestServer server =
                         start(TestServer.builder().inboundBodyMemory(1).slowBodyThreshold(Duration.ofDays(1)));

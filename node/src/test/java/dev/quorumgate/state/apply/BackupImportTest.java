@@ -91,6 +91,24 @@ class BackupImportTest {
     }
 
     @Test
+    void rejectsTotalThatAnotherClusterCountedAtTheSameTime() throws Exception {
+        TotalsReplica other = new TotalsReplica();
+        other.setRule("aggregate: true");
+        other.push(KEY, "rows_total 60");
+        other.advanceSeconds(60);
+        other.push(KEY, "rows_total 40");
+        cluster.setRule("aggregate: true");
+        cluster.advanceSeconds(10);
+        post("rows_total 5");
+        cluster.advanceSeconds(60);
+
+        importAll(other.replica.view());
+
+        assertThat(refusals).singleElement().asString().contains("began its own total before the backup");
+        assertThat(cluster.samples()).containsExactly("rows_total 5");
+    }
+
+    @Test
     void keepsTotalIncrementedAtSameTimestampAsBackup() throws Exception {
         cluster.setRule("aggregate: true");
         StateView backup = post("rows_total 100");

@@ -96,7 +96,7 @@ class ExportsModelTest {
     void senderInactiveForAnHourIsEvictedFirst() {
         long start = now();
         node.export(exportRequest("quiet", "q", start, now(), 5));
-        node.replica.advanceTime(Duration.ofMinutes(61));
+        node.replica.advanceTime(Duration.ofMinutes(63));
 
         floodWithSenders("busy");
 

@@ -34,6 +34,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.SplittableRandom;
@@ -261,7 +262,12 @@ public final class RandomExports {
 
     private void deliver(SentExport sent) {
         SimulatedProcess process = sent.process;
-        ExportResult result = node.export(sent.request);
+        Optional<ExportResult> response = node.tryExport(sent.request);
+        if (response.isEmpty()) {
+            assertThat(isMemoryTight).isTrue();
+            return;
+        }
+        ExportResult result = response.get();
         assertThat(result.refusedPoints().count())
                 .as(result.refusedPoints().formatMessage())
                 .isEqualTo(result.evictedSenderPoints());

@@ -14,6 +14,7 @@ import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.TestStateViews;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -72,7 +73,7 @@ public final class TestReplica {
     }
 
     /** Returns the work units counted since the previous call. */
-    long getAndResetWork() {
+    public long getAndResetWork() {
         long work = steps;
         steps = 0;
         return work;
@@ -95,7 +96,7 @@ public final class TestReplica {
         trashBytesMax = bytes;
     }
 
-    void limitTables(TableQuota newQuota) {
+    public void limitTables(TableQuota newQuota) {
         quota = newQuota;
     }
 
@@ -144,7 +145,8 @@ public final class TestReplica {
 
     /** Completes all paused commands, as the leader does when no node resumes them. */
     public void drainBacklog() {
-        BacklogResumer resumer = new BacklogResumer(this::view, this::append, () -> true, () -> quota);
+        BacklogResumer resumer = new BacklogResumer(
+                this::view, this::append, () -> true, () -> quota, () -> Instant.ofEpochSecond(0, timeNanos));
         resumer.run();
         resumer.run();
     }

@@ -17,6 +17,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a push to an aggregated group either produces the correct totals or is rejected with a reason. */
 class TotalsTest {
@@ -152,16 +153,52 @@ class TotalsTest {
         totals.setRule("aggregate: true");
         totals.push(KEY, "c_total 1");
 
-        assertThat(importCounter(5, false)).contains(Hint.OwnTotals.KEPT);
+        for (long pushedAtNanos : List.of(5L, Long.MAX_VALUE)) {
+            assertThat(rejectedImport(pushedAtNanos, false)).contains("--add-to-totals adds the imported counts");
+        }
         assertThat(importCounter(5, true)).contains(Hint.OwnTotals.ADDED_TO);
         assertThat(importCounter(5, true)).contains(Hint.OwnTotals.IMPORTED_BEFORE);
+        assertThat(importCounter(5, false)).contains(Hint.OwnTotals.IMPORTED_BEFORE);
         assertThat(totals.samples()).containsExactly("c_total 101");
+    }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void repeatedImportOntoTotalsFailsOnlyIfItHasNewCounts(boolean addToTotals) {
+        totals.setRule("aggregate: true");
+        assertThat(importCounter(5, addToTotals)).isEmpty();
+        assertThat(importCounter(6, addToTotals)).isEmpty();
+        totals.push(KEY, "c_total 1");
+        replica.restart();
+
+        assertThat(importCounter(6, addToTotals)).contains(Hint.OwnTotals.IMPORTED_BEFORE);
+        assertThat(rejectedImport(5, addToTotals)).contains("since its last import");
+        assertThat(rejectedImport(7, addToTotals)).contains("since its last import");
+        assertThat(rejectedImport(Long.MAX_VALUE, addToTotals)).contains("since its last import");
+        assertThat(totals.samples()).containsExactly("c_total 101");
+    }
+
+    @Test
+    void laterPushWinsImportOfAggregatedGroupWithoutCounts() {
+        totals.setRule("aggregate: true");
+        totals.push(KEY, "level 1");
+        Command.Push source = TotalsReplica.post(KEY, "level 2");
+
+        assertThat(replica.run(source.asImport(new Command.ImportMetadata(5, 0))))
+                .isEqualTo(new Outcome.Accepted(0, Optional.of(new Hint.PushedSince())));
         totals.advanceSeconds(1);
+        replica.run(source.asImport(new Command.ImportMetadata(Long.MAX_VALUE, 0)));
+        assertThat(totals.samples()).containsExactly("level 2");
+    }
+
+    @Test
+    void importInPreviousFormatKeepsTheLaterTotals() {
+        replica.useFormat(LogFormat.CORRECTED_COUNTS);
+        totals.setRule("aggregate: true");
+        totals.push(KEY, "c_total 1");
+
+        assertThat(importCounter(5, false)).contains(Hint.OwnTotals.KEPT);
         assertThat(importCounter(Long.MAX_VALUE, false)).contains(Hint.OwnTotals.REPLACED);
-        totals.advanceSeconds(1);
-        assertThat(importCounter(Long.MAX_VALUE, true)).isEmpty();
-        assertThat(totals.samples()).containsExactly("c_total 100");
     }
 
     @ParameterizedTest
@@ -222,9 +259,16 @@ class TotalsTest {
         assertThat(totals.samples()).containsExactly("p_a_total 8", "p_b_total 3");
     }
 
+    private Outcome runImport(long pushedAtNanos, boolean addToTotals) {
+        return replica.run(TotalsReplica.post(KEY, "c_total 100")
+                .asImport(new Command.ImportMetadata(pushedAtNanos, 0, false, addToTotals)));
+    }
+
+    private String rejectedImport(long pushedAtNanos, boolean addToTotals) {
+        return ((Outcome.Rejected) runImport(pushedAtNanos, addToTotals)).reason();
+    }
+
     private Optional<Hint> importCounter(long pushedAtNanos, boolean addToTotals) {
-        Command push = TotalsReplica.post(KEY, "c_total 100")
-                .asImport(new Command.ImportMetadata(pushedAtNanos, 0, false, addToTotals));
-        return ((Outcome.Accepted) replica.run(push)).hint();
+        return ((Outcome.Accepted) runImport(pushedAtNanos, addToTotals)).hint();
     }
 }

@@ -1,12 +1,15 @@
 package dev.quorumgate.state.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedMetric;
 import dev.quorumgate.state.apply.TestPushes;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -70,6 +73,24 @@ class PushCommandsTest {
         metric.nextMetric();
         assertThat(Label.format(metric.labels()))
                 .isEqualTo("{a=\"own\",b=\"grouping\",instance=\"\",job=\"j\",y=\"own\",z=\"grouping\"}");
+    }
+
+    /** Each of the listed errors may repeat a metric name of several megabytes. */
+    @Test
+    void refusalMessageDoesNotRetainLongErrors() {
+        RefusalMessageBuilder errors = new RefusalMessageBuilder();
+        List<WeakReference<String>> added = new ArrayList<>();
+        errors.add(() -> {
+            String error = "x".repeat(1 << 20);
+            added.add(new WeakReference<>(error));
+            return error;
+        });
+
+        await().until(() -> {
+            System.gc();
+            return added.get(0).refersTo(null);
+        });
+        assertThat(errors.build()).isEqualTo("x".repeat(3999) + "…");
     }
 
     private static String rejectionReason(Command command) {

@@ -56,6 +56,17 @@ final class ExportingJob {
      * @param process the resource attributes, where a leading {@code id} is short for {@code service.instance.id}
      */
     List<Warning.Kind> export(String process, long start, long time, Metric.Builder... metrics) {
+        setTimes(start, time, metrics);
+        return node
+                .export(request(
+                        resource(process.replaceFirst("^id=", "service.instance.id=") + " service.name=etl", metrics)))
+                .warnings()
+                .stream()
+                .map(Warning::kind)
+                .toList();
+    }
+
+    static void setTimes(long start, long time, Metric.Builder... metrics) {
         for (Metric.Builder metric : metrics) {
             switch (metric.getDataCase()) {
                 case SUM ->
@@ -84,13 +95,6 @@ final class ExportingJob {
                             .setTimeUnixNano(time);
             }
         }
-        return node
-                .export(request(
-                        resource(process.replaceFirst("^id=", "service.instance.id=") + " service.name=etl", metrics)))
-                .warnings()
-                .stream()
-                .map(Warning::kind)
-                .toList();
     }
 
     double metricValue(String name) {

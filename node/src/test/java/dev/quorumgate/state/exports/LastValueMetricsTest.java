@@ -233,13 +233,16 @@ class LastValueMetricsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "system.processed.files, 1",
-        "system.process.created, 0",
-        "system.processes.created, 0",
-        "system.uptime, 0"
+        "system.processed.files, 2",
+        "system.process.created, 1",
+        "system.processes.created, 1",
+        "system.uptime, 1"
     })
-    void hostMetricNamesMatchOnWholeWords(String name, int warnings) {
-        assertThat(etl.exportNewRun(counter(name, CUMULATIVE, 1))).hasSize(warnings);
+    void hostMetricNamesMatchOnWholeWords(String name, int expected) {
+        etl.exportNewRun(counter(name, CUMULATIVE, 1));
+        etl.exportNewRun(counter(name, CUMULATIVE, 1));
+
+        assertThat(etl.metricValue(name.replace('.', '_') + "_total")).isEqualTo(expected);
     }
 
     @ParameterizedTest
@@ -344,15 +347,16 @@ class LastValueMetricsTest {
     }
 
     @Test
-    void warnsIfApplicationCounterMatchesDefaultHostMetricPattern() {
-        assertThat(etl.exportNewRun(counter("system.logins", CUMULATIVE, 1)))
-                .containsExactly(Warning.Kind.DEFAULT_LEVEL);
-        assertThat(etl.evaluateJob().warnings().get(0).warning().formatMessage())
-                .contains("system_logins_total", "levels");
+    void applicationCounterThatResemblesHostMetricIsSummedUnlessListed() {
+        for (int run = 0; run < 3; run++) {
+            assertThat(etl.exportNewRun(counter("system.logins", CUMULATIVE, 4)))
+                    .isEmpty();
+        }
+        assertThat(etl.metricValue("system_logins_total")).isEqualTo(12);
 
         etl.setRule("levels: ['system_*']");
-
-        assertThat(etl.exportNewRun(counter("system.logins", CUMULATIVE, 1))).isEmpty();
+        etl.exportNewRun(counter("system.logins", CUMULATIVE, 13));
+        assertThat(etl.metricValue("system_logins_total")).isEqualTo(13);
     }
 
     @ParameterizedTest

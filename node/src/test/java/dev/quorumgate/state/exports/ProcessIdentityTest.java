@@ -205,7 +205,7 @@ class ProcessIdentityTest {
         assertThat(etl.evaluateJob().warnings().get(0).warning().formatMessage())
                 .contains("rows_total", "fork");
         etl.advanceClock(86_400);
-        exportRows("id=p", 6);
+        exportRows("id=p", 4);
         assertThat(etl.evaluateJob().warnings()).isEmpty();
     }
 

@@ -6,6 +6,7 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.histogramPoint;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.parse.otlp.TestExports;
 import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.apply.TestRules;
@@ -17,14 +18,17 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that a histogram or summary exported over OTLP by one job never causes a type conflict for another job's pushed
- * histogram or summary of the same name.
+ * Tests that one job does not change another's series if one exports a histogram or summary over OTLP, and the other
+ * pushes that name with the other type.
  */
 class SharedNamesTest {
     private static final GroupingKey OTHER = GroupingKey.ofJob("other");
     private static final String SUMMARY = "# TYPE call summary\ncall{quantile=\"0.5\"} 2\ncall_sum 6\ncall_count 3\n";
+
+    private static final String SUM_AND_COUNT = "# TYPE call summary\ncall_sum 6\ncall_count 3\n";
 
     private final ExportingJob etl = new ExportingJob();
 
@@ -37,8 +41,72 @@ class SharedNamesTest {
         return etl.node.replica.run(TestRules.put(OTHER, body));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void rejectsSummaryThatWouldLoseQuantiles(boolean hasBuckets) {
+        exportHistogram(hasBuckets ? List.of(2.0) : List.of());
+        var exported = etl.node.total("etl", "call");
+
+        assertThat(push(SUMMARY))
+                .isInstanceOf(Outcome.Rejected.class)
+                .asString()
+                .contains("is not a HISTOGRAM", "rename one of the two");
+        assertThat(push(SUM_AND_COUNT)).isEqualTo(Outcome.ACCEPTED);
+        etl.setRule("aggregate: true");
+        assertThat(push(SUMMARY)).isInstanceOf(Outcome.Accepted.class);
+
+        assertThat(etl.node.total("other", "call").getHistogram().getSampleCount())
+                .isEqualTo(6);
+        assertThat(etl.node.total("etl", "call")).isEqualTo(exported);
+    }
+
     @Test
-    void pushedSummaryConvertsBucketlessHistogramAndKeepsTotal() {
+    void rejectsHistogramThatWouldConvertExportedSummary() {
+        etl.exportNewRun(ExportingJob.summary("call"));
+
+        assertThat(push("# TYPE call histogram\ncall_bucket{le=\"1\"} 1\ncall_sum 6\ncall_count 3\n"))
+                .isInstanceOf(Outcome.Rejected.class)
+                .asString()
+                .contains("is not a SUMMARY");
+        assertThat(push(SUMMARY)).isEqualTo(Outcome.ACCEPTED);
+        assertThat(etl.node.total("etl", "call").hasSummary()).isTrue();
+    }
+
+    @Test
+    void exportedHistogramLeavesPushedQuantiles() {
+        push(SUMMARY);
+
+        assertThat(etl.exportNewRun(histogram("call", CUMULATIVE, histogramPoint(List.of(2.0), List.of(1, 3)))))
+                .containsExactly(Warning.Kind.NO_BUCKETS);
+
+        assertThat(etl.node.total("other", "call").getSummary().getQuantileCount())
+                .isOne();
+        assertThat(push(SUMMARY)).isEqualTo(Outcome.ACCEPTED);
+    }
+
+    @Test
+    void summariesConvertedBeforeUpgradeAreAcceptedOnceTheHistogramsAreDeleted() {
+        TestReplica replica = etl.node.replica;
+        GroupingKey second = GroupingKey.ofJob("second");
+        replica.useFormat(LogFormat.CORRECTED_COUNTS);
+        exportHistogram(List.of(2.0));
+        push(SUMMARY);
+        replica.run(TestRules.put(second, SUMMARY));
+        replica.useFormat(LogFormat.NEWEST);
+
+        for (GroupingKey holder : List.of(GroupingKey.ofJob("etl"), second)) {
+            assertThat(push(SUMMARY)).asString().contains("delete the metric from all groups");
+            replica.run(new Command.Delete(holder));
+        }
+
+        assertThat(push(SUMMARY)).isEqualTo(Outcome.ACCEPTED);
+        assertThat(etl.node.total("other", "call").getSummary().getQuantileCount())
+                .isOne();
+    }
+
+    @Test
+    void pushedSummaryConvertsBucketlessHistogramAndKeepsTotalInFormat12() {
+        etl.node.replica.useFormat(LogFormat.CORRECTED_COUNTS);
         exportHistogram(List.of());
         var created = etl.node.total("etl", "call").getHistogram().getCreatedTimestamp();
 
@@ -57,7 +125,8 @@ class SharedNamesTest {
     }
 
     @Test
-    void pushedSummaryLosesQuantilesIfExportedHistogramHasBuckets() {
+    void pushedSummaryLosesQuantilesIfExportedHistogramHasBucketsInFormat12() {
+        etl.node.replica.useFormat(LogFormat.CORRECTED_COUNTS);
         exportHistogram(List.of(2.0));
 
         assertThat(push(SUMMARY))
@@ -71,7 +140,8 @@ class SharedNamesTest {
     }
 
     @Test
-    void pushedHistogramConvertsExportedSummaryToHistogram() {
+    void pushedHistogramConvertsExportedSummaryToHistogramInFormat12() {
+        etl.node.replica.useFormat(LogFormat.CORRECTED_COUNTS);
         etl.exportNewRun(ExportingJob.summary("call"));
 
         assertThat(
@@ -82,7 +152,8 @@ class SharedNamesTest {
     }
 
     @Test
-    void rejectedPushDoesNotConvertExportedHistogram() {
+    void rejectedPushDoesNotConvertExportedHistogramInFormat12() {
+        etl.node.replica.useFormat(LogFormat.CORRECTED_COUNTS);
         exportHistogram(List.of());
         etl.exportNewRun(TestExports.gauge("size", 1));
 
@@ -107,14 +178,13 @@ class SharedNamesTest {
         replica.useFormat(formatBefore);
         job.setRule("aggregate: " + isAggregated);
         job.exportNewRun(histogram("call", CUMULATIVE, histogramPoint(List.of(2.0), List.of(1, 3))));
-        String body = isAggregated ? SUMMARY.replaceAll("call\\{.*\n", "") : SUMMARY;
-        List.of("other", "second").forEach(name -> replica.run(TestRules.put(GroupingKey.ofJob(name), body)));
+        List.of("other", "second").forEach(name -> replica.run(TestRules.put(GroupingKey.ofJob(name), SUM_AND_COUNT)));
         replica.run(new Command.Delete(GroupingKey.ofJob("etl")));
         replica.restart();
         replica.useFormat(LogFormat.NEWEST);
 
         for (String name : List.of(firstJob, "second")) {
-            assertThat(replica.run(TestRules.put(GroupingKey.ofJob(name), body)))
+            assertThat(replica.run(TestRules.put(GroupingKey.ofJob(name), SUM_AND_COUNT)))
                     .isInstanceOf(Outcome.Accepted.class);
             assertThat(job.node.total(name, "call").getHistogram().getSampleCount())
                     .isEqualTo(isAggregated ? 6 : 3);
@@ -122,7 +192,8 @@ class SharedNamesTest {
     }
 
     @Test
-    void summaryCoexistsWithPushedHistogramAfterExportIsDeleted() {
+    void summaryCoexistsWithPushedHistogramAfterExportIsDeletedInFormat12() {
+        etl.node.replica.useFormat(LogFormat.CORRECTED_COUNTS);
         exportHistogram(List.of(2.0));
         etl.node.replica.run(TestRules.put(
                 GroupingKey.ofJob("buckets"),

@@ -1,6 +1,5 @@
 package dev.quorumgate.state.exports;
 
-import static dev.quorumgate.metrics.parse.otlp.TestExports.CUMULATIVE;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.DELTA;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.counter;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
@@ -12,64 +11,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.util.JsonFormat;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.model.MetricCursor;
-import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.metrics.parse.otlp.OtlpEncoding;
-import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.state.command.PushCommands;
 import dev.quorumgate.state.command.PushPolicy;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
-import io.opentelemetry.proto.metrics.v1.Metric;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Goal: an export either gives the right totals or a warning, and never costs another sender its metrics. */
 class SilentLossTest {
     private final ExportingJob etl = new ExportingJob();
-
-    @Test
-    void warnsOfDuplicateCumulativePoints() {
-        assertThat(etl.exportNewRun(counter("a", CUMULATIVE, point(12, "k=1"), point(20, "k=1"), point(3, "k=1"))))
-                .contains(Warning.Kind.SAME_SERIES);
-        assertThat(etl.exportNewRun(counter("b", CUMULATIVE, point(12, "k=1"), point(20, "k=2"))))
-                .isEmpty();
-        assertThat(etl.exportNewRun(counter("c", DELTA, point(12, "k=1"), point(20, "k=1"))))
-                .isEmpty();
-    }
-
-    @ParameterizedTest
-    @CsvSource({"50, false", "5000, true"})
-    void warnsIfGaugeSumsDoNotFitIntoSenderMemory(int series, boolean isIncomplete) {
-        etl.setRule("aggregate: true, gauges: sum_recent");
-        List<Warning.Kind> warnings = new ArrayList<>();
-
-        for (int process = 0; process < 3; process++) {
-            Metric.Builder waiting = Metric.newBuilder().setName("waiting");
-            IntStream.range(0, series).forEach(i -> waiting.getGaugeBuilder().addDataPoints(point(1, "queue=" + i)));
-            warnings.addAll(etl.exportNewRun(waiting));
-        }
-
-        assertThat(warnings.contains(Warning.Kind.INCOMPLETE_SUM)).isEqualTo(isIncomplete);
-        MetricCursor sum = etl.node
-                .latestView()
-                .family(GroupingKey.ofJob("etl"), "waiting")
-                .orElseThrow()
-                .family()
-                .cursor();
-        double total = 0;
-        while (sum.nextMetric()) {
-            total += CumulativeToDelta.decodeValue(sum.value()).getGauge().getValue();
-        }
-        assertThat(total < 3 * series).isEqualTo(isIncomplete);
-    }
 
     @Test
     void rejectsGroupingKeyThatPrometheusCannotScrape() {

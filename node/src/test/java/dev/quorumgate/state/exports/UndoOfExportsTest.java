@@ -12,10 +12,12 @@ import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.parse.otlp.TestExports;
 import dev.quorumgate.metrics.sum.CumulativeToDelta;
+import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.StoreLimits;
 import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -65,6 +67,22 @@ class UndoOfExportsTest {
                         .map(etl::metricValue))
                 .containsExactly(105.0, 7.0, 95.0, 1.0, 3801.0, 120.0);
         assertThat(etl.node.latestView().history().trash().byKey().size()).isZero();
+    }
+
+    @Test
+    void undoesTwoDeletionsAfterPlainPushRecreatedTheGroup() {
+        List<Long> deletions = new ArrayList<>();
+        for (int rows : List.of(100, 8)) {
+            etl.exportNewRun(counter("rows", DELTA, rows));
+            etl.node.replica.run(new Command.Delete(KEY));
+            deletions.add(etl.node.latestView().position().sequence());
+        }
+        etl.advanceClock(1);
+        etl.node.replica.run(TestRules.put(KEY, "# TYPE level gauge\nlevel 1\n"));
+
+        etl.node.replica.run(new Command.Restore(List.of(KEY, KEY), deletions, true, StoreLimits.UNLIMITED));
+
+        assertThat(Stream.of("rows_total", "level").map(etl::metricValue)).containsExactly(108.0, 1.0);
     }
 
     @Test

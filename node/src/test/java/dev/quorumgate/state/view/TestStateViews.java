@@ -34,6 +34,10 @@ public final class TestStateViews {
         });
         view.history().jobs().forEachEntry((job, pushes) -> lines.add("job " + job + " " + pushes));
         view.history().trash().byKey().forEachEntry((key, group) -> lines.add(group + " " + group.bytes()));
+        view.history()
+                .trash()
+                .earlier()
+                .forEachEntry((id, group) -> lines.add("earlier " + group + " " + group.bytes()));
         view.history().trash().series().forEachEntry((id, series) -> lines.add(series + " " + series.hash()));
         view.history().refusedGroups().byKey().forEachEntry((key, entry) -> lines.add(entry.toString()));
         Senders senders = view.history().senders();
@@ -127,6 +131,7 @@ public final class TestStateViews {
                         (key, group) -> builder.addGroup(group, group.families().toList()));
         view.history().jobs().forEachEntry(builder::addPushHistory);
         view.history().trash().byKey().forEachEntry((key, group) -> builder.addDeletedGroup(group));
+        view.history().trash().earlier().forEachEntry((id, group) -> builder.addEarlierDeletedGroup(group));
         view.history().trash().series().forEachEntry((id, series) -> builder.addDeletedSeries(series));
         builder.setRules(
                 view.rules().document(),

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorumgate.common.ThreadCost;
+import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.proto.client.MetricFamily;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -97,6 +101,26 @@ class PersistenceFileTest {
                 .hasMessage("the group {job=\"j\"} in 'f' has more than 64 KiB");
     }
 
+    @Test
+    void rejectsGroupExceedingMemoryBeforeDecodingIt() throws Exception {
+        byte[] dense = fileWithEmptyMetrics(30_000);
+
+        ThreadCost cost = ThreadCost.of(() -> assertThatIOException()
+                .isThrownBy(() -> read(dense))
+                .withMessageContaining("the group {job=\"j\"} in 'f' needs more than 1 MiB of memory"));
+
+        assertThat(cost.allocatedBytes()).isLessThan(5L * dense.length);
+        assertThat(read(fileWithEmptyMetrics(5_000))).hasSize(1);
+    }
+
+    private static byte[] fileWithEmptyMetrics(int count) {
+        MetricFamily family = MetricFamily.newBuilder()
+                .setName("m")
+                .addAllMetric(Collections.nCopies(count, Metric.getDefaultInstance()))
+                .build();
+        return GobFiles.of(GobFiles.group("j", 5).withFamilies(List.of(family)));
+    }
+
     private static byte[] loadFixture(String version) throws IOException {
         try (InputStream in =
                 PersistenceFileTest.class.getResourceAsStream("PersistenceFileFuzzTestInputs/read/" + version)) {
@@ -107,7 +131,7 @@ class PersistenceFileTest {
     static List<PushgatewayGroup> read(byte[] bytes) throws IOException {
         List<PushgatewayGroup> groups = new ArrayList<>();
         try (PersistenceFile file =
-                new PersistenceFile("'f'", new ByteArrayInputStream(bytes), bytes.length, GROUP_BYTES_MAX)) {
+                new PersistenceFile("'f'", new ByteArrayInputStream(bytes), bytes.length, GROUP_BYTES_MAX, 1 << 20)) {
             for (Optional<PushgatewayGroup> next = file.next(); next.isPresent(); next = file.next()) {
                 groups.add(next.get());
             }

@@ -17,6 +17,7 @@ import org.openqa.selenium.Dimension;
 import org.openqa.selenium.JavascriptExecutor;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.OutputType;
+import org.openqa.selenium.Rectangle;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebDriverException;
 import org.openqa.selenium.WebElement;
@@ -166,6 +167,27 @@ public final class Browser {
         new Actions(driver)
                 .doubleClick(driver.findElement(By.cssSelector(selector)))
                 .perform();
+    }
+
+    /**
+     * Double-clicks where an element is, and runs {@code between} after the first click. The second click counts as
+     * part of the double click however long that takes, and hits whatever is under the pointer by then.
+     */
+    public void doubleClick(String selector, Runnable between) {
+        Rectangle box = driver.findElement(By.cssSelector(selector)).getRect();
+        clickCenter(box, 1);
+        between.run();
+        clickCenter(box, 2);
+    }
+
+    private void clickCenter(Rectangle box, int clickCount) {
+        int x = box.x + box.width / 2;
+        int y = box.y + box.height / 2;
+        for (String type : List.of("mousePressed", "mouseReleased")) {
+            driver.executeCdpCommand(
+                    "Input.dispatchMouseEvent",
+                    Map.of("type", type, "x", x, "y", y, "button", "left", "clickCount", clickCount));
+        }
     }
 
     /** Appends text to the content of an element. */

@@ -1,5 +1,6 @@
 package dev.quorumgate.admin.cli.doctor;
 
+import dev.quorumgate.common.yaml.BoundedYamlParser;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -7,7 +8,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
@@ -20,6 +20,10 @@ import org.yaml.snakeyaml.error.YAMLException;
 public final class ScrapeConfigCheck {
     static final String CHECK = "scrape config";
     private static final String DEFAULT_PORT = "9091";
+
+    // Prometheus configurations can be much larger than our own files.
+    private static final int VALUES_MAX = 500_000;
+    private static final int REPEATED_SIZE_MAX = 8 << 20;
 
     /** After this time without a sample, Prometheus treats a series as stale. */
     private static final Duration STALENESS_PERIOD = Duration.ofMinutes(5);
@@ -60,7 +64,10 @@ public final class ScrapeConfigCheck {
     private void checkConfig(String yaml) {
         Object config;
         try {
-            config = new Yaml(new SafeConstructor(new LoaderOptions())).load(yaml);
+            LoaderOptions options = new LoaderOptions();
+            SafeConstructor constructor = new SafeConstructor(options);
+            constructor.setComposer(BoundedYamlParser.newComposer(yaml, options, VALUES_MAX, REPEATED_SIZE_MAX));
+            config = constructor.getSingleData(Object.class);
         } catch (YAMLException e) {
             findings.addError(
                     CHECK, "file", "it is not valid YAML: " + describeYamlError(e), "promtool check config FILE");

@@ -53,7 +53,7 @@ public final class GroupDeleteCommand extends DeletionCommand {
         }
         if (preview.getDisplaced() > 0) {
             printMessage("warning: this would displace an earlier version of " + preview.getDisplaced()
-                    + " of these groups from the trash; to keep its totals, restore it first");
+                    + " of these groups from the trash; to keep its metrics, restore it first");
         }
         return finishPreview("nothing was deleted: " + preview.getGroups() + " groups match; --expect="
                 + preview.getGroups() + " deletes them");

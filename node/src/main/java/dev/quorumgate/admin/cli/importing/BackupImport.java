@@ -19,12 +19,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Imports the selected groups from a backup file that has already been checked for corruption. */
-record BackupImport(Path file, BackupFile.NonGroupContent outline, Predicate<GroupingKey> selector) {
+record BackupImport(
+        Path file, BackupFile.NonGroupContent outline, Predicate<GroupingKey> selector, boolean hasOnlyDeletedGroups) {
     /**
      * The result of importing one group from a backup.
      *
@@ -40,7 +40,7 @@ record BackupImport(Path file, BackupFile.NonGroupContent outline, Predicate<Gro
 
     /**
      * Opens and validates a backup file. If the path is a directory, uses this cluster's newest backup that contains a
-     * selected group.
+     * selected group. A backup taken after their deletion still has their runs, and is only the last resort.
      */
     static BackupImport open(Path path, String clusterId, Predicate<GroupingKey> selector, Consumer<String> warnings)
             throws IOException {
@@ -49,13 +49,18 @@ record BackupImport(Path file, BackupFile.NonGroupContent outline, Predicate<Gro
                     .orElseThrow(() -> new CliException(ExitCode.NOT_FOUND, "'" + path + "' has no matching group"));
         }
         List<BackupResolver.FoundBackup> backups = BackupResolver.listBackups(path, warnings);
+        Optional<BackupImport> afterDeletion = Optional.empty();
         for (BackupResolver.FoundBackup backup : backups) {
             Optional<BackupImport> found = backup.manifest().clusterId().equals(clusterId)
                     ? openIfMatching(backup.file(), selector)
                     : Optional.empty();
-            if (found.isPresent()) {
+            if (found.isPresent() && !found.get().hasOnlyDeletedGroups) {
                 return found.get();
             }
+            afterDeletion = afterDeletion.or(() -> found);
+        }
+        if (afterDeletion.isPresent()) {
+            return afterDeletion.get();
         }
         throw new CliException(
                 ExitCode.NOT_FOUND,
@@ -73,55 +78,49 @@ record BackupImport(Path file, BackupFile.NonGroupContent outline, Predicate<Gro
         try {
             BackupFile.NonGroupContent outline =
                     BackupFile.readGroups(file, group -> hasMatch[0] |= selector.test(group.key()));
-            return hasMatch[0]
-                            || !outline.rest()
-                                    .selectTombstones(selector, Set.of())
-                                    .isEmpty()
-                    ? Optional.of(new BackupImport(file, outline, selector))
+            List<Group> tombstones = outline.rest().selectTombstones(selector, Set.of());
+            boolean hasOnlyDeleted = !hasMatch[0] && tombstones.stream().noneMatch(Group::isExpired);
+            return hasMatch[0] || !tombstones.isEmpty()
+                    ? Optional.of(new BackupImport(file, outline, selector, hasOnlyDeleted))
                     : Optional.empty();
         } catch (CorruptBackupException e) {
             throw new CliException(ExitCode.FAILED, "nothing was imported from '" + file + "': " + e.getMessage());
         }
     }
 
-    /**
-     * Sends the selected groups and group tombstones to the cluster, and reports the result for each.
-     *
-     * @param pushRpc performs the push RPC; must be thread-safe
-     */
-    void run(Function<PushRequest, PushReply> pushRpc, Consumer<ImportedGroup> onResult) throws IOException {
-        try (CallPipeline<ImportedGroup> calls = new CallPipeline<>(onResult)) {
-            Set<String> storedJobs = new HashSet<>();
-            BackupFile.readGroups(file, group -> {
-                if (selector.test(group.key())) {
-                    if (outline.rest().settingsByJob().containsKey(group.key().job())) {
-                        storedJobs.add(group.key().job());
-                    }
-                    calls.submit(() -> importGroup(pushRpc, group, false));
+    /** Sends the selected groups and group tombstones to the cluster, and reports the result for each. */
+    void run(BatchSender sender, Consumer<ImportedGroup> onResult) throws IOException {
+        Set<String> storedJobs = new HashSet<>();
+        BackupFile.readGroups(file, group -> {
+            if (selector.test(group.key())) {
+                if (outline.rest().settingsByJob().containsKey(group.key().job())) {
+                    storedJobs.add(group.key().job());
                 }
-            });
-            outline.rest()
-                    .selectTombstones(selector, storedJobs)
-                    .forEach(group -> calls.submit(() -> importGroup(pushRpc, group, true)));
-            calls.awaitAll();
+                sender.add(toRequests(group, false), replies -> onResult.accept(toResult(group, replies)));
+            }
+        });
+        for (Group group : outline.rest().selectTombstones(selector, storedJobs)) {
+            sender.add(toRequests(group, true), replies -> onResult.accept(toResult(group, replies)));
         }
+        sender.flush();
     }
 
-    private ImportedGroup importGroup(Function<PushRequest, PushReply> pushRpc, Group group, boolean isTombstone)
-            throws InterruptedException {
-        Set<BackupEffect> effects = EnumSet.noneOf(BackupEffect.class);
-        Optional<String> refusal = Optional.empty();
-        for (PushRequest request : GroupSplitter.toRequests(
+    private List<PushRequest> toRequests(Group group, boolean isTombstone) {
+        return GroupSplitter.toRequests(
                 group,
                 new GroupSplitter.Context(
                         outline.manifest().position().timeNanos(),
                         isTombstone,
                         Optional.ofNullable(
-                                outline.rest().settingsByJob().get(group.key().job()))))) {
-            PushReply reply = GroupUploader.pushWithRetry(pushRpc, request);
-            if (reply.getStatus() != GroupUploader.STATUS_OK) {
+                                outline.rest().settingsByJob().get(group.key().job()))));
+    }
+
+    private static ImportedGroup toResult(Group group, List<PushReply> replies) {
+        Set<BackupEffect> effects = EnumSet.noneOf(BackupEffect.class);
+        Optional<String> refusal = Optional.empty();
+        for (PushReply reply : replies) {
+            if (reply.getStatus() != BatchSender.STATUS_OK) {
                 refusal = Optional.of(reply.getText());
-                break;
             }
             Stream.of(BackupEffect.values())
                     .filter(effect -> reply.getBackupEffectsList().contains(effect.name()))

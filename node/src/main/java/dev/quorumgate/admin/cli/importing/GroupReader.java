@@ -58,13 +58,20 @@ final class GroupReader {
      * that they are not also reported as found only in the scrape.
      */
     private Optional<PushgatewayGroup> skipGroupWithHiddenKey(Map<?, ?> json) throws SourceException {
-        warnings.add(LossKind.HIDDEN_LABELS, "families " + json.keySet());
+        boolean isSelected = true;
         for (Map.Entry<?, ?> entry : json.entrySet()) {
             if (entry.getValue() instanceof Map<?, ?> family && isFamily(family)) {
                 for (ApiMetric metric : parseMetrics(family)) {
                     scrape.markSeen(String.valueOf(entry.getKey()), metric.labels());
+                    // The push time gauge carries the grouping labels.
+                    if (PushTimeGauges.PUSH_TIME.name().equals(entry.getKey())) {
+                        isSelected = metric.labels().isEmpty() || selector.test(GroupingKey.of(metric.labels()));
+                    }
                 }
             }
+        }
+        if (isSelected) {
+            warnings.add(LossKind.HIDDEN_LABELS, "families " + json.keySet());
         }
         return Optional.empty();
     }
@@ -72,6 +79,7 @@ final class GroupReader {
     private Optional<PushgatewayGroup> read(GroupingKey key, Map<?, ?> json) throws SourceException {
         String group = Label.format(key.labels());
         boolean isSelected = selector.test(key);
+        long omittedBefore = warnings.count(LossKind.HISTOGRAMS);
         List<MetricFamily> families = new ArrayList<>();
         for (Map.Entry<?, ?> entry : json.entrySet()) {
             String name = String.valueOf(entry.getKey());
@@ -84,6 +92,9 @@ final class GroupReader {
         }
         if (!isSelected) {
             return Optional.empty();
+        }
+        if (warnings.count(LossKind.HISTOGRAMS) > omittedBefore) {
+            warnings.markIncomplete(key);
         }
         return Optional.of(new PushgatewayGroup(
                         key,

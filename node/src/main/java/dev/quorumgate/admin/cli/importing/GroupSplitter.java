@@ -8,6 +8,7 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.admin.PushRequest;
+import dev.quorumgate.state.command.FamilyOrigin;
 import dev.quorumgate.state.command.GroupBackupState;
 import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.PingGauges;
@@ -36,6 +37,7 @@ final class GroupSplitter {
     private final Context context;
     private final List<GroupFamily> pushedFamilies;
     private final GroupingKey key;
+    private final boolean hasOrigins;
 
     private final List<PushRequest> requests = new ArrayList<>();
     private final List<MetricFamily> chunk = new ArrayList<>();
@@ -52,6 +54,7 @@ final class GroupSplitter {
         this.context = context;
         this.pushedFamilies = selectPushedFamilies(group);
         this.key = retainSharedLabels(group.key(), pushedFamilies);
+        this.hasOrigins = group.hasExports() && !group.lacksOrigins();
     }
 
     static List<PushRequest> toRequests(Group group, Context context) {
@@ -137,9 +140,14 @@ final class GroupSplitter {
      */
     private GroupBackupState buildBackupState() throws IOException {
         Map<String, Long> times = new TreeMap<>();
-        chunk.forEach(family -> times.put(
-                family.name(),
-                Objects.requireNonNull(group.families().get(family.name())).pushedAtNanos()));
+        Map<String, FamilyOrigin> origins = new TreeMap<>();
+        for (MetricFamily family : chunk) {
+            GroupFamily stored = Objects.requireNonNull(group.families().get(family.name()));
+            times.put(family.name(), stored.pushedAtNanos());
+            if (hasOrigins) {
+                origins.put(family.name(), stored.origin());
+            }
+        }
         Map<String, Double> gauges = new TreeMap<>();
         for (PingGauges gauge : PingGauges.values()) {
             GroupFamily family = group.families().get(gauge.metricName());
@@ -157,6 +165,7 @@ final class GroupSplitter {
         return new GroupBackupState(
                 context.savedAtNanos(),
                 times,
+                origins,
                 gauges,
                 group.runs()
                         .allRuns()

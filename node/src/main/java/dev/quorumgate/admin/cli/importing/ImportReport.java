@@ -50,6 +50,14 @@ final class ImportReport {
         return filterByResult(result).count();
     }
 
+    /** Returns whether a group was rejected, or lost counts in a cluster whose upgrade from 0.6 is unfinished. */
+    boolean hasFailures() {
+        return countGroups(Result.REFUSED)
+                        + countGroups(PushReply.OwnTotals.KEPT)
+                        + countGroups(PushReply.OwnTotals.REPLACED)
+                > 0;
+    }
+
     /** Returns the number of groups omitted from the table because of the row limit. */
     long unlistedGroupCount() {
         return Math.max(0, groups.size() - countGroups(Result.UNCHANGED) - listedGroups.size());
@@ -86,21 +94,9 @@ final class ImportReport {
         return report;
     }
 
-    /** Returns a warning for each way in which the import leaves aggregated totals incomplete. */
+    /** Returns the warnings about series that later pushes do not add to. */
     List<String> buildWarnings() {
         List<String> warnings = new ArrayList<>();
-        long kept = countGroups(PushReply.OwnTotals.KEPT);
-        long replaced = countGroups(PushReply.OwnTotals.REPLACED);
-        if (kept > 0) {
-            warnings.add("warning: the totals of " + kept
-                    + " groups lack the imported counts, because they have newer pushes in this cluster;"
-                    + " --add-to-totals adds those counts, so do not use it if an earlier version has imported them");
-        }
-        if (replaced > 0) {
-            warnings.add("warning: the totals of " + replaced + " groups " + (isDryRun ? "would be" : "were")
-                    + " replaced, including the counts that were pushed to this cluster"
-                    + (isDryRun ? "; --add-to-totals keeps those counts" : ""));
-        }
         long unmerged = countGroups(PushReply.OwnTotals.APART);
         if (unmerged > 0) {
             warnings.add("warning: " + unmerged

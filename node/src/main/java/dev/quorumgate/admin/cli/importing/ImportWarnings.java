@@ -2,10 +2,13 @@ package dev.quorumgate.admin.cli.importing;
 
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Collects warnings about data that could not be imported, with a count, a reason and an example for each kind. Not
@@ -13,6 +16,7 @@ import java.util.Map;
  */
 public final class ImportWarnings {
     private final Map<LossKind, Occurrences> occurrences = new EnumMap<>(LossKind.class);
+    private final Set<GroupingKey> incompleteGroups = new HashSet<>();
 
     /** The kinds of data that an import can lose. */
     public enum LossKind {
@@ -60,6 +64,20 @@ public final class ImportWarnings {
                 loss,
                 new Occurrences(count, location),
                 (old, added) -> new Occurrences(old.count + added.count, old.example));
+    }
+
+    /** Records that a selected group lacks some of its series. */
+    void markIncomplete(GroupingKey key) {
+        incompleteGroups.add(key);
+    }
+
+    boolean isIncomplete(GroupingKey key) {
+        return incompleteGroups.contains(key);
+    }
+
+    /** Returns whether series were left behind, rather than only details such as exemplars. */
+    boolean hasOmittedMetrics() {
+        return !incompleteGroups.isEmpty() || count(LossKind.HIDDEN_LABELS) > 0;
     }
 
     long count(LossKind loss) {

@@ -60,7 +60,7 @@ final class ScrapeIndex {
 
     /** Marks a series as seen in the query API, and returns whether the scrape also contains the series. */
     boolean markSeen(String family, List<Label> labels) {
-        return unseen.remove(Label.hashSeries(family, labels)) != null;
+        return unseen.remove(Label.seriesId(family, labels)) != null;
     }
 
     /** Returns the scraped series if it has details that the query API omits. */
@@ -89,7 +89,7 @@ final class ScrapeIndex {
             if (labels.stream().noneMatch(label -> label.name().equals(GroupingKey.JOB))) {
                 continue;
             }
-            unseen.put(Label.hashSeries(family.getName(), labels), family.getName());
+            unseen.put(Label.seriesId(family.getName(), labels), family.getName());
             if (hasScrapeOnlyData(family.getType(), metric)) {
                 detailedMetrics.put(new Series(family.getName(), labels), metric);
             }

@@ -4,6 +4,9 @@
  * <p>{@code quorumgate import} reads a running Pushgateway or its persistence file, and sends each group to the cluster
  * as one replacing push. {@code docs/migration.md} describes the behavior.
  *
+ * <p><b>Groups travel in batches,</b> because a call and a log entry each cost more than a small group. The pushes of a
+ * batch remain independent commands with their own results. {@code BatchSender} sends one batch at a time.
+ *
  * <h2>Import from a Pushgateway</h2>
  *
  * <p><b>{@code GroupReader} combines the query API with a scrape.</b> The API returns a consistent state with exact

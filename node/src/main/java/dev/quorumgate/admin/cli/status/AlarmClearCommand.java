@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
         })
 public final class AlarmClearCommand extends OnlineCommand {
     private static final String KINDS =
-            "NOSPACE, NOMEMORY, CORRUPT, DIVERGED, CLOCK_SKEW, SLOW_DISK, BAD_CONFIG, NO_LEADER, TWO_LEADERS or IMPAIRED";
+            "NOSPACE, NOMEMORY, CORRUPT, DIVERGED, CLOCK_SKEW, SLOW_DISK, BAD_CONFIG, NO_LEADER, TWO_LEADERS, IMPAIRED or SENDERS_FULL";
 
     @Parameters(
             index = "0",

@@ -128,6 +128,11 @@ public record FailureCause(
         return value == (double) (long) value ? Long.toString((long) value) : Double.toString(value);
     }
 
+    /** Returns whether the failure explains why no run was reported. */
+    public boolean explainsMissingRun() {
+        return cause == Cause.UNFINISHED || cause == Cause.REFUSED;
+    }
+
     /** Returns what the redactor's client may see of this failure. */
     public FailureCause redact(Redactor redactor) {
         return new FailureCause(

@@ -19,6 +19,7 @@ public record BarChart(int width, int height, List<Bar> bars, String firstLabel,
     private static final int HEIGHT = 56;
     private static final int LABEL_HEIGHT = 14;
     private static final int LABELED_WIDTH_MIN = 160;
+    private static final int CHARACTER_WIDTH = 7;
     private static final int WIDTH_MAX = 480;
     private static final int BARS_MAX = 160;
     private static final int BAR_WIDTH_MIN = 3;
@@ -49,13 +50,16 @@ public record BarChart(int width, int height, List<Bar> bars, String firstLabel,
                     bucket.formatBounds() + ": " + DisplayFormat.formatValue(bucket.count())));
         }
         int width = barBuckets.size() * step;
-        boolean hasLabels = width >= LABELED_WIDTH_MIN;
+        String firstLabel = barBuckets.get(0).formatBounds();
+        String lastLabel = barBuckets.get(barBuckets.size() - 1).formatBounds();
+        boolean hasLabels =
+                width >= Math.max(LABELED_WIDTH_MIN, (firstLabel.length() + lastLabel.length()) * CHARACTER_WIDTH);
         return new BarChart(
                 width,
                 hasLabels ? HEIGHT + LABEL_HEIGHT : HEIGHT,
                 bars,
-                hasLabels ? barBuckets.get(0).formatBounds() : "",
-                hasLabels ? barBuckets.get(barBuckets.size() - 1).formatBounds() : "",
+                hasLabels ? firstLabel : "",
+                hasLabels ? lastLabel : "",
                 describeBuckets(barBuckets));
     }
 

@@ -12,13 +12,14 @@ import java.util.function.Consumer;
  *
  * @param lower the lower bound, which in a classic histogram is the previous bucket's upper bound
  */
-record Bucket(double lower, double upper, double count) {
+record Bucket(double lower, double upper, double count, boolean isNative) {
     /** Visits the buckets of a classic or native histogram in ascending order. */
     static void forEach(StoredDistribution histogram, Consumer<Bucket> action) {
         if (NativeBucketRows.isNative(histogram)) {
             NativeBucketRows.forEach(
                     histogram,
-                    row -> action.accept(new Bucket(row.lower(), row.upper(), SampleValueFormat.parse(row.count()))));
+                    row -> action.accept(
+                            new Bucket(row.lower(), row.upper(), SampleValueFormat.parse(row.count()), true)));
         } else {
             forEachClassic(histogram, action);
         }
@@ -30,7 +31,8 @@ record Bucket(double lower, double upper, double count) {
         double previousCumulative = 0;
         for (dev.quorumgate.proto.client.Bucket bucket : histogram.buckets()) {
             double cumulative = countAsDouble(bucket.getCumulativeCountFloat(), bucket.getCumulativeCount());
-            action.accept(new Bucket(lower, bucket.getUpperBound(), Math.max(0, cumulative - previousCumulative)));
+            action.accept(
+                    new Bucket(lower, bucket.getUpperBound(), Math.max(0, cumulative - previousCumulative), false));
             lower = bucket.getUpperBound();
             previousCumulative = cumulative;
         }
@@ -38,7 +40,8 @@ record Bucket(double lower, double upper, double count) {
                 histogram.scalarFields().getSampleCountFloat(),
                 histogram.scalarFields().getSampleCount());
         if (lower != Double.POSITIVE_INFINITY) {
-            action.accept(new Bucket(lower, Double.POSITIVE_INFINITY, Math.max(0, totalCount - previousCumulative)));
+            action.accept(
+                    new Bucket(lower, Double.POSITIVE_INFINITY, Math.max(0, totalCount - previousCumulative), false));
         }
     }
 
@@ -55,11 +58,19 @@ record Bucket(double lower, double upper, double count) {
             return "any value";
         }
         if (lower == Double.NEGATIVE_INFINITY) {
-            return "≤ " + DisplayFormat.formatRounded(upper);
+            return "≤ " + formatBound(upper);
         }
         return upper == Double.POSITIVE_INFINITY
-                ? "> " + DisplayFormat.formatRounded(lower)
-                : DisplayFormat.formatRounded(lower) + " to " + DisplayFormat.formatRounded(upper);
+                ? "> " + formatBound(lower)
+                : formatBound(lower) + " to " + formatBound(upper);
+    }
+
+    /**
+     * Formats a classic bound exactly, because clients may choose bounds that are arbitrarily close. Native bounds are
+     * mostly irrational, and differ by at least 0.27%, which rounding preserves.
+     */
+    private String formatBound(double bound) {
+        return isNative ? DisplayFormat.formatRounded(bound) : DisplayFormat.formatValue(bound);
     }
 
     /** Returns the histogram's buckets, with every {@code mergeFactor} adjacent buckets merged into one. */
@@ -71,7 +82,7 @@ record Bucket(double lower, double upper, double count) {
                 merged.add(bucket);
             } else {
                 Bucket previous = merged.remove(merged.size() - 1);
-                merged.add(new Bucket(previous.lower, bucket.upper, previous.count + bucket.count));
+                merged.add(new Bucket(previous.lower, bucket.upper, previous.count + bucket.count, bucket.isNative));
             }
         });
         return merged;

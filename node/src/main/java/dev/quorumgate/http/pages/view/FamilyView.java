@@ -94,6 +94,14 @@ public record FamilyView(
                 .toList();
     }
 
+    /** Returns the number of table lines that all series would occupy if each were as long as the first. */
+    static long estimateLineCount(MetricFamily family) {
+        MetricCursor metric = family.cursor();
+        return metric.nextMetric()
+                ? (long) SeriesView.of(family.type(), List.of(), metric).lineCount() * family.metricCount()
+                : 0;
+    }
+
     /** Returns the number of table lines that the displayed series occupy. */
     int lineCount() {
         return series.stream().mapToInt(SeriesView::lineCount).sum();
@@ -157,6 +165,13 @@ public record FamilyView(
     /** Returns the series' exact value, or an empty string if {@link #formatWithUnit} returns the same text. */
     public String exactValueIfDifferent(SeriesView seriesView) {
         return formatWithUnit(seriesView).equals(seriesView.displayValue()) ? "" : seriesView.displayValue();
+    }
+
+    /** Returns whether a summary or histogram is displayed without its quantiles or buckets. */
+    public boolean omitsDistribution() {
+        return series.stream()
+                .anyMatch(each ->
+                        each.exactValue().isEmpty() && each.distribution().isEmpty());
     }
 
     public int omittedSeriesCount() {

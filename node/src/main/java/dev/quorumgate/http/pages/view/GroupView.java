@@ -19,6 +19,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -57,15 +59,9 @@ public record GroupView(
     private static final int TEXT_BYTES_MAX = 16 << 10;
 
     static GroupView of(StateView view, Group group, JobEvaluator evaluator, NameRules nameRules) {
-        List<FamilyView> families = new ArrayList<>();
-        int remainingLines = LINES_MAX;
         List<GroupFamily> groupFamilies = group.families().toList();
-        for (GroupFamily groupFamily : groupFamilies.subList(0, Math.min(groupFamilies.size(), FAMILIES_MAX))) {
-            FamilyView family =
-                    FamilyView.of(view, groupFamily, group.key(), Math.min(remainingLines, LINES_PER_FAMILY_MAX));
-            remainingLines -= family.lineCount();
-            families.add(family);
-        }
+        List<FamilyView> families =
+                buildFamilies(view, group, groupFamilies.subList(0, Math.min(groupFamilies.size(), FAMILIES_MAX)));
         ByteBuilder text = new ByteBuilder(TEXT_BYTES_MAX);
         boolean isComplete = appendFamiliesAsText(text, groupFamilies, TEXT_BYTES_MAX);
         Redactor redactor = evaluator.redactor();
@@ -89,6 +85,46 @@ public record GroupView(
                 families,
                 new String(text.array(), 0, text.length(), StandardCharsets.UTF_8),
                 isComplete);
+    }
+
+    /**
+     * Shares the page's lines among the families, so that large families cannot hide small ones. A histogram or summary
+     * may exceed its share to complete a series, but only at the expense of later histograms and summaries.
+     */
+    private static List<FamilyView> buildFamilies(StateView view, Group group, List<GroupFamily> groupFamilies) {
+        int share = findLinesPerFamily(groupFamilies.stream()
+                .mapToLong(family -> FamilyView.estimateLineCount(family.family()))
+                .toArray());
+        int distributionLines = LINES_MAX
+                - groupFamilies.stream()
+                        .map(GroupFamily::family)
+                        .filter(family -> family.type().isScalar())
+                        .mapToInt(family -> Math.min(family.metricCount(), share))
+                        .sum();
+        List<FamilyView> families = new ArrayList<>();
+        for (GroupFamily groupFamily : groupFamilies) {
+            if (groupFamily.metadata().type().isScalar()) {
+                families.add(FamilyView.of(view, groupFamily, group.key(), share));
+            } else if (distributionLines > 0) {
+                FamilyView family = FamilyView.of(view, groupFamily, group.key(), Math.min(distributionLines, share));
+                distributionLines -= family.lineCount();
+                families.add(family);
+            } else {
+                families.add(FamilyView.buildPreview(view, groupFamily, group.key()));
+            }
+        }
+        return families;
+    }
+
+    /** Returns the largest limit per family with which families of the given line counts fit on the page. */
+    private static int findLinesPerFamily(long[] lineCounts) {
+        return IntStream.iterate(LINES_PER_FAMILY_MAX, limit -> limit - 1)
+                .filter(limit -> LongStream.of(lineCounts)
+                                .map(lines -> Math.min(lines, limit))
+                                .sum()
+                        <= LINES_MAX)
+                .findFirst()
+                .orElseThrow();
     }
 
     /**

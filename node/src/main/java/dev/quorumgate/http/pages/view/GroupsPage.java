@@ -2,12 +2,12 @@ package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.gateway.query.GroupPage;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.JobSearch;
 import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.metrics.format.NameRules;
-import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.InvalidParameterException;
@@ -16,7 +16,6 @@ import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The view model of the group list, optionally filtered by a search.
@@ -68,15 +67,12 @@ public record GroupsPage(
             throws SelectorTooExpensiveException, InvalidParameterException {
         StateView view = data.stateView();
         List<Group> matchingGroups = query.findGroups(view);
-        Set<GroupingKey> failingKeys = data.evaluator().findFailingGroupKeys();
-        List<Group> failingGroups = matchingGroups.stream()
-                .filter(group -> !failingKeys.isEmpty() && failingKeys.contains(group.key()))
-                .toList();
+        List<Group> failingGroups = data.evaluator().selectFailing(matchingGroups);
         List<Group> listedGroups = filter.isFailingOnly() ? failingGroups : matchingGroups;
         GroupPage page = selectPage(listedGroups, query);
         Optional<JobList> jobs = query.search().isEmpty()
                 ? Optional.empty()
-                : Optional.of(JobList.of(data.evaluator(), JobSearch.buildNameFilter(query.search(), data.evaluator()))
+                : Optional.of(JobSearch.findJobs(query.search(), data.evaluator(), JobOrder.PROBLEMS_FIRST)
                         .filterByState(Optional.of(Job.State.FAILING).filter(unused -> filter.isFailingOnly())));
         int valuesPerRow = Math.min(
                 VALUES_PER_ROW_MAX, VALUES_MAX / Math.max(1, page.groups().size()));

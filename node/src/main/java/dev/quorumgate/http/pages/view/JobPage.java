@@ -1,5 +1,6 @@
 package dev.quorumgate.http.pages.view;
 
+import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.query.GroupPath;
@@ -137,8 +138,19 @@ public record JobPage(
      */
     public static Optional<JobPage> of(
             String name, String checkId, long offset, PageData data, PageLayout layout, NameRules nameRules) {
+        return of(name, checkId, offset, offset + Paging.PAGE_SIZE, data, layout, nameRules);
+    }
+
+    private static Optional<JobPage> of(
+            String name,
+            String checkId,
+            long offset,
+            long listedMax,
+            PageData data,
+            PageLayout layout,
+            NameRules nameRules) {
         List<GroupingKey> checkKeys = new ArrayList<>();
-        Optional<Job> foundJob = data.evaluator().findJobWithChecks(name, (position, checkKey) -> {
+        Optional<Job> foundJob = data.evaluator().findJobWithChecks(name, listedMax, (position, checkKey) -> {
             checkKeys.add(checkKey);
             // Always include the first check: it has the worst state, which every page explains.
             return position == 0
@@ -148,11 +160,17 @@ public record JobPage(
         if (foundJob.isEmpty()) {
             return Optional.empty();
         }
-        Paging paging = new Paging(offset, checkKeys.size());
+        Paging paging = new Paging(offset, Math.min(foundJob.get().checkCount(), JobEvaluator.PAGED_CHECKS_MAX));
         if (paging.offset() != offset) {
             return of(name, checkId, paging.offset(), data, layout, nameRules);
         }
         Job job = foundJob.get();
+        boolean isSelectionMissing = !checkId.isEmpty()
+                && checkKeys.stream()
+                        .noneMatch(key -> Label.format(key.labels()).equals(checkId));
+        if (isSelectionMissing && listedMax < paging.total() && checkKeys.size() < job.checkCount()) {
+            return of(name, checkId, offset, paging.total(), data, layout, nameRules);
+        }
         List<Label> commonLabels = findCommonLabels(checkKeys);
         List<CheckRow> checkRows = job.checks().stream()
                 .map(each -> new CheckRow(

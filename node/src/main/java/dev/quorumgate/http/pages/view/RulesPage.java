@@ -3,6 +3,7 @@ package dev.quorumgate.http.pages.view;
 import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.gateway.rules.RuleKey;
+import dev.quorumgate.gateway.rules.RulesPreview.RuleUsage;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rule;
@@ -51,10 +52,10 @@ public record RulesPage(List<Row> rows, boolean isComplete, Optional<String> fil
             throws SelectorTooExpensiveException {
         List<Row> rows = new ArrayList<>();
         List<Rule> rules = view.rules().document().list();
+        List<RuleUsage> matches = RuleUsage.count(view.rules().document(), SearchQuery.ALL.findGroups(view));
         for (int i = 0; i < rules.size(); i++) {
             Rule rule = rules.get(i);
-            int groupCount =
-                    new SearchQuery(rule.selector(), List.of()).findGroups(view).size();
+            int groupCount = Math.toIntExact(matches.get(i).groups());
             ActiveRules.Usage usage = view.rules().usage().get(i);
             List<Limit> limits = Stream.of(
                             new Limit("groups", usage.groups(), rule.limits().groups()),

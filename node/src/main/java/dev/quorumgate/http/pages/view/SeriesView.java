@@ -48,8 +48,7 @@ public record SeriesView(
             MetricCursor metric,
             Function<StoredDistribution, Optional<DistributionView>> detailsBuilder) {
         return switch (type) {
-            case COUNTER, GAUGE, UNTYPED ->
-                ofScalar(labels, StoredMetric.scalarValue(type, StoredMetric.decode(metric)));
+            case COUNTER, GAUGE, UNTYPED -> ofScalar(labels, StoredMetric.scalarValue(type, metric));
             case SUMMARY, HISTOGRAM, GAUGE_HISTOGRAM -> {
                 StoredDistribution stored = new StoredDistribution(type, metric);
                 yield new SeriesView(

@@ -2,6 +2,7 @@ package dev.quorumgate.metrics.parse.openmetrics;
 
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
+import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.parse.text.TextElementReader;
 import dev.quorumgate.metrics.parse.text.TextScanner;
 import dev.quorumgate.metrics.parse.text.Token;
@@ -88,7 +89,11 @@ final class ExemplarReader {
         if (value == null) {
             throw scanner.newError("invalid label value ", valueToken);
         }
-        return LabelPair.newBuilder().setName(name).setValue(value).build();
+        Label label = scanner.memory().internLabel(name, value);
+        return LabelPair.newBuilder()
+                .setName(label.name())
+                .setValue(label.value())
+                .build();
     }
 
     private String quoteCurrentByte() throws MalformedPushException {

@@ -107,6 +107,7 @@ final class OpenMetricsFamilyBuilder implements SampleFamilyBuilder {
     @Override
     public FamilySamples samples() {
         if (samples == null) {
+            scanner.memory().chargeFamily(scanner.lineLength());
             samples = switch (type) {
                 case COUNTER -> new CounterSamples(name, scanner);
                 case GAUGE, INFO, STATESET -> new ScalarSamples(MetricType.GAUGE);

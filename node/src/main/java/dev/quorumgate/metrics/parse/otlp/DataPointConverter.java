@@ -39,7 +39,17 @@ final class DataPointConverter {
     private static final int NATIVE_EXEMPLARS_MAX = 10;
     private static final long COUNT_MAX = 1L << 53;
 
+    /** The maximum encoded size of a data point value, enough for about 5,000 classic buckets. */
+    private static final int VALUE_BYTES_MAX = 64 << 10;
+
     private DataPointConverter() {}
+
+    static void checkValueSize(int bytes) throws InvalidPointException {
+        if (bytes > VALUE_BYTES_MAX) {
+            throw new InvalidPointException(
+                    "has a point of more than " + VALUE_BYTES_MAX + " bytes; use fewer buckets");
+        }
+    }
 
     static Metric toGauge(NumberDataPoint point) {
         Metric.Builder value = Metric.newBuilder();
@@ -188,6 +198,7 @@ final class DataPointConverter {
                                 index << (NativeSchemas.MIN - scale), (Double.MAX_EXPONENT + 1) >> -NativeSchemas.MIN)
                         : index;
                 counts.put(index, addCounts(counts.getOrDefault(index, 0L), buckets.getBucketCounts(i)));
+                checkValueSize(counts.size()); // a bucket takes at least one byte, but far more in this map
             }
         }
         return counts;

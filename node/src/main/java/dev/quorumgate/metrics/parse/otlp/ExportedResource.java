@@ -3,6 +3,7 @@ package dev.quorumgate.metrics.parse.otlp;
 import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import io.opentelemetry.proto.common.v1.KeyValue;
@@ -39,7 +40,7 @@ public record ExportedResource(
         if (resources.size() < 2) {
             return resources;
         }
-        Map<List<?>, Set<Long>> hashesBySiblingKey = resources.stream()
+        Map<Long, Set<Long>> hashesBySiblingKey = resources.stream()
                 .collect(Collectors.groupingBy(
                         ExportedResource::siblingKey,
                         Collectors.mapping(resource -> resource.process.resourceHash(), Collectors.toSet())));
@@ -60,8 +61,9 @@ public record ExportedResource(
                 .toList();
     }
 
-    private List<?> siblingKey() {
-        return List.<Object>of(job, process.nameHash(), process.timeNanos());
+    /** Returns a comparable key, so that lookups stay fast when hash codes collide. */
+    private long siblingKey() {
+        return Hash64.mix(Hash64.mix(Hash64.of(job), process.nameHash()), process.timeNanos());
     }
 
     /**

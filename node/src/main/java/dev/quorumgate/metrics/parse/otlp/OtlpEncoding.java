@@ -2,10 +2,12 @@ package dev.quorumgate.metrics.parse.otlp;
 
 import com.google.protobuf.Message;
 import dev.quorumgate.metrics.format.MalformedPushException;
+import dev.quorumgate.metrics.format.ParserMemory;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /** The OTLP wire encodings, which decode export requests and encode responses. */
@@ -36,11 +38,13 @@ public enum OtlpEncoding {
     /**
      * Parses an export request, and returns the resources that have data points.
      *
+     * @param memory called before the parser uses more than the caller has reserved, which is
+     *     {@link ParserMemory#WORST_BYTES_PER_BYTE} for the decoded messages and as much for the result; may throw
      * @throws MalformedPushException if the body cannot be decoded or has too many resources
      */
-    public List<ExportedResource> parseRequest(InputStream body) throws MalformedPushException {
+    public List<ExportedResource> parseRequest(InputStream body, LongConsumer memory) throws MalformedPushException {
         ExportMetricsServiceRequest request =
-                this == JSON ? OtlpJson.parseRequest(body) : OtlpProtobuf.parseRequest(body);
+                this == JSON ? OtlpJson.parseRequest(body) : OtlpProtobuf.parseRequest(body, memory);
         if (request.getResourceMetricsCount() > RESOURCES_MAX) {
             throw new MalformedPushException(
                     "the export has " + request.getResourceMetricsCount() + " resources, and the limit is "

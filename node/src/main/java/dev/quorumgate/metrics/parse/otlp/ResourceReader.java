@@ -19,7 +19,9 @@ import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
 import io.opentelemetry.proto.metrics.v1.ResourceMetrics;
 import io.opentelemetry.proto.metrics.v1.ScopeMetrics;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -34,9 +36,6 @@ final class ResourceReader {
 
     private static final int HELP_LENGTH_MAX = 4000;
 
-    /** The maximum encoded size of a data point value, enough for about 5,000 classic buckets. */
-    private static final int VALUE_BYTES_MAX = 64 << 10;
-
     /** The job name for a resource without {@code service.name}. The SDKs use the same default. */
     private static final String UNKNOWN_SERVICE = "unknown_service";
 
@@ -50,6 +49,10 @@ final class ResourceReader {
     private final ExportingProcessBuilder process;
     private final List<Warning> warnings = new ArrayList<>();
     private final List<ExportedFamily> families = new ArrayList<>();
+
+    /** The points of each metric, by its hash, because a collector may split a metric into several entries. */
+    private final Map<Long, List<ExportedFamily.Point>> pointsByMetric = new HashMap<>();
+
     private RefusedPoints refused = RefusedPoints.NONE;
     private long fingerprint;
 
@@ -125,8 +128,17 @@ final class ResourceReader {
                 rejectPoints(metric, 1, String.valueOf(e.getMessage()));
             }
         });
-        if (!validPoints.isEmpty()) {
-            families.add(new ExportedFamily(metadata, temporality.orElseThrow(), validPoints));
+        if (validPoints.isEmpty()) {
+            return;
+        }
+        boolean isUpDownCounter = metric.hasSum() && temporality.orElseThrow() == Temporality.CURRENT;
+        long kind = Hash64.mix(
+                Hash64.of(temporality.orElseThrow().name()), metadata.type().number());
+        List<ExportedFamily.Point> earlier = pointsByMetric.putIfAbsent(Hash64.mix(metricHash, kind), validPoints);
+        if (earlier == null) {
+            families.add(new ExportedFamily(metadata, temporality.orElseThrow(), isUpDownCounter, validPoints));
+        } else {
+            earlier.addAll(validPoints);
         }
     }
 
@@ -168,10 +180,7 @@ final class ResourceReader {
             throw new InvalidPointException("has a point without a valid timeUnixNano");
         }
         List<Label> labels = OtlpAttributes.toLabels(point.attributes, OtlpNames::toLabelName);
-        if (value.length > VALUE_BYTES_MAX) {
-            throw new InvalidPointException(
-                    "has a point of more than " + VALUE_BYTES_MAX + " bytes; use fewer buckets");
-        }
+        DataPointConverter.checkValueSize(value.length);
         long seriesHash = Hash64.mix(metricHash, OtlpAttributes.hash(point.attributes));
         long streamHash = Hash64.mix(seriesHash, point.startNanos);
         fingerprint = Hash64.mix(Hash64.mix(Hash64.mix(fingerprint, streamHash), point.timeNanos), Hash64.of(value));
@@ -201,8 +210,8 @@ final class ResourceReader {
     }
 
     /**
-     * Returns a metric's temporality, or empty if it is unspecified. A cumulative up-down counter is treated as a
-     * gauge, because a sum that includes the last values of exited processes would be meaningless.
+     * Returns a metric's temporality, or empty if it is unspecified. A cumulative up-down counter has a current
+     * value, because a total that includes the last values of all exited processes would be meaningless.
      */
     private static Optional<Temporality> temporalityOf(Metric metric) {
         return switch (metric.getDataCase()) {

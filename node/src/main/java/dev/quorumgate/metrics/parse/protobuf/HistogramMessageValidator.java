@@ -5,6 +5,7 @@ import dev.quorumgate.metrics.format.Decimals;
 import dev.quorumgate.metrics.format.DistinctBounds;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NativeSchemas;
+import dev.quorumgate.metrics.format.ParserMemory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +42,7 @@ final class HistogramMessageValidator {
 
     private final WireReader reader;
     private final LabelPairReader labelReader;
-    private final DistinctBounds bounds = new DistinctBounds();
+    private final DistinctBounds bounds;
     private final NativeBucketValidator negative = new NativeBucketValidator("negative");
     private final NativeBucketValidator positive = new NativeBucketValidator("positive");
     private long count;
@@ -53,8 +54,9 @@ final class HistogramMessageValidator {
     private double zeroCountFloat;
     private @Nullable String error;
 
-    HistogramMessageValidator(WireReader reader, LabelPairReader labelReader) {
+    HistogramMessageValidator(WireReader reader, LabelPairReader labelReader, ParserMemory memory) {
         this.reader = reader;
+        this.bounds = new DistinctBounds(memory);
         this.labelReader = labelReader;
     }
 

@@ -34,6 +34,7 @@ public final class MetricMessageReader {
     private final WireReader reader;
     private final FamilyMetadata family;
     private final LabelPairReader labelReader;
+    private final ParserMemory memory;
 
     private final List<Label> labels = new ArrayList<>();
     private final Set<MetricType> seenValueTypes = EnumSet.noneOf(MetricType.class);
@@ -47,6 +48,7 @@ public final class MetricMessageReader {
         this.body = body;
         this.reader = reader;
         this.family = family;
+        this.memory = memory;
         this.labelReader = new LabelPairReader(reader, family.name(), memory);
     }
 
@@ -99,7 +101,7 @@ public final class MetricMessageReader {
             }
             case SUMMARY -> {
                 recordValueType(MetricType.SUMMARY);
-                recordFirstError(new SummaryMessageValidator(reader).validate());
+                recordFirstError(new SummaryMessageValidator(reader, memory).validate());
             }
             case UNTYPED -> {
                 recordValueType(MetricType.UNTYPED);
@@ -107,7 +109,7 @@ public final class MetricMessageReader {
             }
             case HISTOGRAM -> {
                 recordValueType(MetricType.HISTOGRAM);
-                recordFirstError(new HistogramMessageValidator(reader, labelReader).validate());
+                recordFirstError(new HistogramMessageValidator(reader, labelReader, memory).validate());
             }
             case TIMESTAMP -> timestamp = Optional.of(Long.toString(reader.readVarint()));
             default -> reader.skipField(tag, StoredMessage.METRIC);

@@ -7,12 +7,14 @@ import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.model.PushedMetric;
+import dev.quorumgate.metrics.write.StoredDistribution;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Parses a push of length-delimited {@code io.prometheus.client.MetricFamily} messages. Strings and numbers are
@@ -51,7 +53,7 @@ public final class ProtobufParser {
      * Parses a delimited protobuf body.
      *
      * @param length the number of valid bytes in {@code body}
-     * @return the families, including those without metrics; if a name is repeated, the last family wins
+     * @return the families, including those without metrics; see {@link #resolveRepeatedName} for repeated names
      * @throws MalformedPushException at the first error
      */
     public static List<PushedFamily> parse(byte[] body, int length, ParserMemory memory) throws MalformedPushException {
@@ -67,7 +69,7 @@ public final class ProtobufParser {
             metricNumber = 0;
             try {
                 PushedFamily parsedFamily = parseFamily();
-                families.put(parsedFamily.name(), parsedFamily);
+                families.merge(parsedFamily.name(), parsedFamily, ProtobufParser::resolveRepeatedName);
             } catch (WireFormatException e) {
                 throw new MalformedPushException(
                         "proto: cannot parse invalid wire-format data", describePosition(messageNumber));
@@ -77,6 +79,29 @@ public final class ProtobufParser {
             reader.leaveDelimited(outerEnd);
         }
         return List.copyOf(families.values());
+    }
+
+    /**
+     * Keeps the later family, as the Pushgateway does. The exception is a family that a scrape has split into classic
+     * and native histograms, so that pushing a scrape loses nothing.
+     */
+    private static PushedFamily resolveRepeatedName(PushedFamily earlier, PushedFamily later) {
+        boolean isSplit = earlier.metadata().equals(later.metadata())
+                && later.type().hasBuckets()
+                && !later.metrics().isEmpty()
+                && earlier.metrics().stream().noneMatch(ProtobufParser::isNative)
+                && later.metrics().stream().allMatch(ProtobufParser::isNative);
+        return isSplit
+                ? new PushedFamily(
+                        later.metadata(),
+                        Stream.concat(earlier.metrics().stream(), later.metrics().stream())
+                                .toList())
+                : later;
+    }
+
+    private static boolean isNative(PushedMetric metric) {
+        byte[] value = metric.value();
+        return StoredDistribution.isScrapedAsNative(value, 0, value.length);
     }
 
     private int enterMessage(int messageNumber) throws MalformedPushException {
@@ -114,11 +139,14 @@ public final class ProtobufParser {
             if (tag == METRIC) {
                 metricNumber++;
                 memory.chargeLineOrMessage();
+                int metricStart = reader.position() - 1; // includes the tag
                 metrics.add(metricReader.read());
+                memory.chargeSeries(reader.position() - metricStart);
             } else {
                 reader.skipField(tag);
             }
         }
+        memory.chargeFamily(reader.position() - start);
         return new PushedFamily(metadata, Collections.unmodifiableList(metrics));
     }
 

@@ -2,6 +2,7 @@ package dev.quorumgate.metrics.parse.protobuf;
 
 import dev.quorumgate.metrics.format.Decimals;
 import dev.quorumgate.metrics.format.DistinctBounds;
+import dev.quorumgate.metrics.format.ParserMemory;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that a protobuf {@code Summary} message is well-formed and has no duplicate quantiles. */
@@ -11,11 +12,12 @@ final class SummaryMessageValidator {
     private static final int QUANTILE_QUANTILE = (1 << 3) | 1;
 
     private final WireReader reader;
-    private final DistinctBounds quantiles = new DistinctBounds();
+    private final DistinctBounds quantiles;
     private @Nullable String error;
 
-    SummaryMessageValidator(WireReader reader) {
+    SummaryMessageValidator(WireReader reader, ParserMemory memory) {
         this.reader = reader;
+        this.quantiles = new DistinctBounds(memory);
     }
 
     /**

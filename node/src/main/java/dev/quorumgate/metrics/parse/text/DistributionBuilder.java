@@ -2,6 +2,7 @@ package dev.quorumgate.metrics.parse.text;
 
 import com.google.protobuf.Timestamp;
 import dev.quorumgate.metrics.format.DistinctBounds;
+import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.proto.client.Exemplar;
 import java.util.Arrays;
@@ -16,7 +17,7 @@ final class DistributionBuilder {
     private static final double[] EMPTY = {};
 
     private final List<Label> labels;
-    private final DistinctBounds bounds = new DistinctBounds();
+    private final DistinctBounds bounds = new DistinctBounds(ParserMemory.UNCOUNTED); // each bound has a line
     private double[] values = EMPTY;
     private double sum;
     private double count;

@@ -39,6 +39,7 @@ public final class SeriesParser<F extends SampleFamilyBuilder> {
 
     /** Reads the metric name and labels, and returns the sample's family. */
     public F read() throws MalformedPushException {
+        scanner.memory().chargeSeries(scanner.lineLength());
         labels.clear();
         seenLabelNames.clear();
         family = null;

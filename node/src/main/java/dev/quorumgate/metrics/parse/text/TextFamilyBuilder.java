@@ -76,6 +76,7 @@ public final class TextFamilyBuilder implements SampleFamilyBuilder {
     @Override
     public FamilySamples samples() {
         if (samples == null) {
+            scanner.memory().chargeFamily(scanner.lineLength());
             samples = switch (type) {
                 case COUNTER, GAUGE, UNTYPED -> new ScalarSamples(type);
                 case SUMMARY -> new SummarySamples(name, scanner);

@@ -46,8 +46,13 @@ public final class TextScanner {
         return Arrays.equals(bytes, from, Math.min(from + BOM.length, to), BOM, 0, BOM.length) ? BOM.length : 0;
     }
 
-    ParserMemory memory() {
+    public ParserMemory memory() {
         return memory;
+    }
+
+    /** Returns the length of the current line, with its line feed. */
+    public int lineLength() {
+        return lineEnd - lineStart + 1;
     }
 
     /** Advances to the next line and skips its leading whitespace. Returns false at the end of the body. */

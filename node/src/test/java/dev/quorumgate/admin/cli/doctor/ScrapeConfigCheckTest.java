@@ -104,6 +104,21 @@ class ScrapeConfigCheckTest {
     }
 
     @Test
+    void limitsWhatAliasesRepeat() {
+        StringBuilder aliases = new StringBuilder("a0: &a0 {x: y}\n");
+        for (int i = 1; i < 24; i++) {
+            aliases.append("a%d: &a%d {<<: *a%d, z: *a%d}\n".formatted(i, i, i - 1, i - 1));
+        }
+
+        assertThat(runCheck(aliases + RECOMMENDED_CONFIG, THREE_NODES))
+                .singleElement()
+                .asString()
+                .contains("the aliases up to here repeat");
+        assertThat(runCheck(aliases.substring(0, aliases.indexOf("a5:")) + RECOMMENDED_CONFIG, THREE_NODES))
+                .allMatch(finding -> finding.startsWith("OK"));
+    }
+
+    @Test
     void reportsYamlErrorLineWithoutLeakingContent() {
         assertThat(runCheck("basic_auth:\n  password: [secret\njobs: 1\n", THREE_NODES))
                 .singleElement()

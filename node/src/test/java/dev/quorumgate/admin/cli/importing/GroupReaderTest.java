@@ -57,6 +57,7 @@ class GroupReaderTest {
 
         assertThat(firstMetricOfOnlyGroup(groups).getCounter().getValue()).isEqualTo(8);
         assertThat(warnings.count(LossKind.ONLY_TOLD)).isEqualTo(1);
+        assertThat(warnings.hasOmittedMetrics()).isFalse();
         assertThat(scrape.countUnseenSeries()).containsEntry("gone", 1L);
     }
 
@@ -68,6 +69,8 @@ class GroupReaderTest {
 
         assertThat(groups.get(0).families()).isEmpty();
         assertThat(warnings.count(LossKind.HISTOGRAMS)).isEqualTo(1);
+        assertThat(warnings.isIncomplete(groups.get(0).key())).isTrue();
+        assertThat(warnings.hasOmittedMetrics()).isTrue();
     }
 
     @Test
@@ -95,6 +98,7 @@ class GroupReaderTest {
 
         assertThat(readGroups(scrapeIndex(counter("labels", 1)), data)).isEmpty();
         assertThat(warnings.count(LossKind.HIDDEN_LABELS)).isEqualTo(1);
+        assertThat(warnings.hasOmittedMetrics()).isTrue();
     }
 
     @Test

@@ -271,7 +271,7 @@ class OtlpTranslationTest {
 
     private static ExportedResource read(ExportMetricsServiceRequest request) throws MalformedPushException {
         return OtlpEncoding.PROTOBUF
-                .parseRequest(request.toByteString().newInput())
+                .parseRequest(request.toByteString().newInput(), bytes -> {})
                 .get(0);
     }
 }

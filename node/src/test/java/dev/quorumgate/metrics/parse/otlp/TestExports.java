@@ -40,7 +40,7 @@ public final class TestExports {
     public static ExportedResource read(ExportMetricsServiceRequest request) {
         try {
             return OtlpEncoding.PROTOBUF
-                    .parseRequest(request.toByteString().newInput())
+                    .parseRequest(request.toByteString().newInput(), bytes -> {})
                     .get(0);
         } catch (MalformedPushException e) {
             throw new AssertionError(e);

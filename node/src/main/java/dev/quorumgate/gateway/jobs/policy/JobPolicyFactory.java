@@ -1,32 +1,41 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.policy;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;
-import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Group;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates {@link JobPolicy} instances from the active rules. Equal policies are created only once, because parsing a
  * schedule is slow. Not thread-safe.
  */
-final class JobPolicyFactory {
+public final class JobPolicyFactory {
     private final ActiveRules activeRules;
     private final boolean hasJobRules;
+    private final long fingerprint;
     private final Map<List<?>, JobPolicy> policies = new HashMap<>();
 
-    JobPolicyFactory(ActiveRules activeRules) {
+    // A policy has several settings, and the rules are matched once for all of them.
+    private @Nullable GroupingKey lastKey;
+    private BitSet lastMatches = new BitSet();
+
+    public JobPolicyFactory(ActiveRules activeRules) {
         this.activeRules = activeRules;
+        this.fingerprint = activeRules.scheduledSince().stream().reduce(rules().hash(), Hash64::mix);
         this.hasJobRules = rules().recordsRuns()
                 || rules().list().stream()
                         .flatMap(rule -> Stream.of(
@@ -39,38 +48,46 @@ final class JobPolicyFactory {
                         .anyMatch(Optional::isPresent);
     }
 
-    Rules rules() {
+    public Rules rules() {
         return activeRules.document();
     }
 
     /** Returns whether any rule has a job monitoring setting, such as a schedule or failure condition. */
-    boolean hasJobRules() {
+    public boolean hasJobRules() {
         return hasJobRules;
     }
 
-    ActiveRules activeRules() {
-        return activeRules;
+    /** Returns a hash that differs between rules that may give different policies. */
+    public long fingerprint() {
+        return fingerprint;
     }
 
-    /** Returns whether the other rules give the same policies. A preview can have the version of other rules. */
-    @SuppressWarnings("ReferenceEquality") // called for each tree leaf
-    boolean hasRulesOf(ActiveRules other) {
-        return other.version() == activeRules.version() && other.document() == rules();
+    public <T> Optional<T> findRuleSetting(GroupingKey key, Function<Rule, Optional<T>> setting) {
+        int ruleIndex = findRuleIndex(key, setting);
+        return ruleIndex < 0 ? Optional.empty() : setting.apply(rules().list().get(ruleIndex));
     }
 
-    <T> Optional<T> findRuleSetting(GroupingKey key, Function<Rule, Optional<T>> setting) {
-        return hasJobRules ? rules().findSetting(key, setting, SelectorMatcher.DIRECT) : Optional.empty();
+    private int findRuleIndex(GroupingKey key, Function<Rule, ? extends Optional<?>> setting) {
+        if (hasJobRules && !Objects.equals(key, lastKey)) {
+            lastKey = key;
+            lastMatches = rules().findMatchingRules(key);
+        }
+        int i = lastMatches.nextSetBit(0);
+        while (i >= 0 && setting.apply(rules().list().get(i)).isEmpty()) {
+            i = lastMatches.nextSetBit(i + 1);
+        }
+        return i;
     }
 
     /** Returns a group's policy from the rules and the group's pings, ignoring the other groups of its check. */
-    JobPolicy policyOf(Group group) {
+    public JobPolicy policyOf(Group group) {
         return !hasJobRules && group.runs().pingSettings().isEmpty()
                 ? JobPolicy.NONE
                 : policyOf(group.key(), JobSettings.NONE.with(group.runs().settings()));
     }
 
-    JobPolicy policyOf(GroupingKey key, JobSettings pingSettings) {
-        return policyOf(key, rules().findRuleIndex(key, Rule::schedule), pingSettings);
+    public JobPolicy policyOf(GroupingKey key, JobSettings pingSettings) {
+        return policyOf(key, findRuleIndex(key, Rule::schedule), pingSettings);
     }
 
     private JobPolicy policyOf(GroupingKey key, int ruleIndex, JobSettings pingSettings) {
@@ -105,10 +122,10 @@ final class JobPolicyFactory {
     }
 
     /** A rule that names a job exactly, and so expects the job to run even if it has no groups. */
-    record ExpectedJobRule(GroupSelector selector, JobPolicy policy) {}
+    public record ExpectedJobRule(GroupSelector selector, JobPolicy policy) {}
 
     /** Returns the rules that expect the job by its exact name, except rules that an earlier rule overrides. */
-    List<ExpectedJobRule> findRulesExpecting(String job) {
+    public List<ExpectedJobRule> findRulesExpecting(String job) {
         if (!rules().expectedJobs().contains(job)) {
             return List.of();
         }

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.policy;
 
 import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.gateway.jobs.model.Job;
@@ -16,13 +16,13 @@ import java.util.Optional;
  * @param schedule the declared schedule, or empty if the interval is learned or no run is expected
  * @param interval the schedule's interval, cached because it is slow to compute; zero without a schedule
  */
-record JobPolicy(
+public record JobPolicy(
         ScheduleKey scheduleKey,
         JobSettings ruleSettings,
         JobSettings pingSettings,
         Optional<Schedule> schedule,
         Duration interval) {
-    static final JobPolicy NONE =
+    public static final JobPolicy NONE =
             new JobPolicy(ScheduleKey.LEARNED, JobSettings.NONE, JobSettings.NONE, Optional.empty(), Duration.ZERO);
 
     /**
@@ -31,7 +31,7 @@ record JobPolicy(
      * @param ruleNumber the number of the rule that sets the schedule, or empty if no rule does
      * @param appliedAtSeconds when the rule took effect, in Unix seconds, or 0 if unknown
      */
-    record ScheduleKey(Optional<ScheduleSpec> spec, Optional<Integer> ruleNumber, long appliedAtSeconds) {
+    public record ScheduleKey(Optional<ScheduleSpec> spec, Optional<Integer> ruleNumber, long appliedAtSeconds) {
         static final ScheduleKey LEARNED = new ScheduleKey(Optional.empty(), Optional.empty(), 0);
     }
 
@@ -45,13 +45,13 @@ record JobPolicy(
                 schedule.map(Schedule::interval).orElse(Duration.ZERO));
     }
 
-    Job.Origin scheduleOrigin() {
+    public Job.Origin scheduleOrigin() {
         return scheduleKey.ruleNumber.isPresent()
                 ? Job.Origin.RULE
                 : scheduleKey.spec.isPresent() ? Job.Origin.PING : Job.Origin.HISTORY;
     }
 
-    boolean usesLearnedInterval() {
+    public boolean usesLearnedInterval() {
         return scheduleKey.spec.isEmpty();
     }
 
@@ -59,26 +59,26 @@ record JobPolicy(
      * Returns the configured grace period. A ping's value is ignored if a rule sets the schedule, because a ping must
      * not relax a rule.
      */
-    Optional<Duration> grace() {
+    public Optional<Duration> grace() {
         return ruleSettings.grace().isPresent() || scheduleKey.ruleNumber.isPresent()
                 ? ruleSettings.grace()
                 : pingSettings.grace();
     }
 
-    Optional<Job.Origin> graceOrigin() {
+    public Optional<Job.Origin> graceOrigin() {
         return grace().map(any -> ruleSettings.grace().isPresent() ? Job.Origin.RULE : Job.Origin.PING);
     }
 
-    int failAfter() {
+    public int failAfter() {
         return ruleSettings.failAfter().or(pingSettings::failAfter).orElse(1);
     }
 
-    Optional<List<String>> runLabels() {
+    public Optional<List<String>> runLabels() {
         return ruleSettings.runLabels().isPresent() ? ruleSettings.runLabels() : pingSettings.runLabels();
     }
 
     /** Returns whether automatic grouping applies. Otherwise no result may depend on what a label value looks like. */
-    boolean usesAutomaticGrouping() {
+    public boolean usesAutomaticGrouping() {
         return runLabels().isEmpty();
     }
 
@@ -86,7 +86,7 @@ record JobPolicy(
      * Returns the build number in a grouping key (see {@link KeyPatterns#extractBuildNumber}), or an empty string
      * without automatic grouping.
      */
-    String buildNumberOf(GroupingKey key) {
+    public String buildNumberOf(GroupingKey key) {
         return usesAutomaticGrouping() ? KeyPatterns.extractBuildNumber(key) : "";
     }
 }

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.policy;
 
 import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -8,14 +8,14 @@ import java.util.Collection;
  * Identifies a check: a grouping key without the parts that change from run to run. The key depends on neither run
  * history nor the clock.
  */
-record CheckKey(GroupingKey labels) {
-    static CheckKey of(GroupingKey key, JobPolicy policy) {
+public record CheckKey(GroupingKey labels) {
+    public static CheckKey of(GroupingKey key, JobPolicy policy) {
         return policy.runLabels()
                 .map(names -> withoutLabels(key, names))
                 .orElseGet(() -> new CheckKey(KeyPatterns.toCheckKey(key)));
     }
 
-    static CheckKey withoutLabels(GroupingKey key, Collection<String> names) {
+    public static CheckKey withoutLabels(GroupingKey key, Collection<String> names) {
         return new CheckKey(KeyPatterns.withoutLabels(key, names));
     }
 
@@ -23,7 +23,7 @@ record CheckKey(GroupingKey labels) {
      * Returns whether {@code id} refers to this check. The ID may contain a label value of {@code group} in place of a
      * wildcard, so that a group's own labels select it.
      */
-    boolean matchesId(GroupingKey id, GroupingKey group) {
+    public boolean matchesId(GroupingKey id, GroupingKey group) {
         return id.labels().size() == labels.labels().size()
                 && id.labels().stream()
                         .allMatch(label -> labels.labels().contains(label)

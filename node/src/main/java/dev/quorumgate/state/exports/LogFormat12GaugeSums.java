@@ -22,11 +22,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Sums the last gauge values of the processes that have exported recently. Each sum is recomputed from its
- * contributions, so a deletion or an evicted contribution causes no lasting error. The constants are part of the log
- * format.
+ * Sums the last gauge values of processes as log formats 8 to 12 do, with all contributions to a sum in one row. This
+ * class only replays old entries, and must not change.
  */
-record GaugeSums(ProcessTables tables, EntryContext entry, GaugeMode mode, Consumer<Warning> warnings) {
+record LogFormat12GaugeSums(ProcessTables tables, EntryContext entry, GaugeMode mode, Consumer<Warning> warnings) {
     /** The age at which a contribution becomes stale. Prometheus drops a process's series after the same time. */
     private static final long RECENT_NANOS = Duration.ofMinutes(5).toNanos();
 

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.policy;
 
 import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.gateway.schedule.DueTime;
@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * Cheaply tests whether an individual group may be overdue, so that the other groups need no full evaluation. Ignores
  * everything that can only postpone a {@link Deadline}, so it may return false positives. Not thread-safe.
  */
-final class OverduePrefilter {
+public final class OverduePrefilter {
     private final Instant now;
 
     /**
@@ -27,15 +27,15 @@ final class OverduePrefilter {
         long onTimeFrom = Long.MAX_VALUE;
     }
 
-    OverduePrefilter(Instant now) {
+    public OverduePrefilter(Instant now) {
         this.now = now;
     }
 
-    boolean mayBeOverdue(Group group, JobPolicy policy) {
+    public boolean mayBeOverdue(Group group, JobPolicy policy) {
         return policy.usesLearnedInterval() ? hasExceededLongestGap(group) : mayBeOverdue(group.lastRunNanos(), policy);
     }
 
-    boolean mayBeOverdue(long lastRunNanos, JobPolicy policy) {
+    public boolean mayBeOverdue(long lastRunNanos, JobPolicy policy) {
         if (policy.schedule().isEmpty()) {
             return false;
         }

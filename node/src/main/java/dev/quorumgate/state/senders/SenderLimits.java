@@ -1,0 +1,59 @@
+package dev.quorumgate.state.senders;
+
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Decides which senders are evicted, and whether there is room for new ones. Evicting a sender loses counts if it
+ * exports again, so a sender that keeps exporting is never evicted. The constants are part of the log format.
+ *
+ * <ol>
+ *   <li>Up to the reserved size, all senders stay.
+ *   <li>Above it, senders that have been silent for long are evicted. The others borrow free heap.
+ *   <li>Above the maximum size, silent senders are evicted, and then those that have exported only once.
+ *   <li>If the repeating senders alone reach the maximum size, the table {@linkplain #isFull is full}.
+ * </ol>
+ *
+ * @param reservedBytes the size that the table may always have
+ * @param bytesMax the size including borrowed heap
+ */
+public record SenderLimits(long reservedBytes, long bytesMax, long nowNanos) {
+    private static final long LONG_SILENCE_NANOS = Duration.ofHours(1).toNanos();
+
+    /** The silence after which the busiest job's single exports stop borrowing, which bounds them in a large heap. */
+    private static final long FLOOD_SILENCE_NANOS = Duration.ofMinutes(10).toNanos();
+
+    /**
+     * Tombstones, and senders that have exported once, each keep this fraction of the reserved size. Without the
+     * latter, a full table could not deduplicate retried deltas.
+     */
+    private static final int SHARE_DIVISOR = 4;
+
+    /** Returns whether new senders must be rejected. */
+    public boolean isFull(Senders senders) {
+        return senders.repeatingBytes() >= bytesMax
+                && findSilent(senders.firstToFallSilent(), 0).isEmpty();
+    }
+
+    /** Returns the table after the next eviction, or empty if nothing needs to be, or may be, evicted. */
+    public Optional<Senders> evictOne(Senders senders) {
+        if (senders.bytes() <= reservedBytes) {
+            return Optional.empty();
+        }
+        if (senders.tombstones().bytes() > reservedBytes / SHARE_DIVISOR) {
+            return Optional.of(senders.withoutOldestTombstone());
+        }
+        boolean isOverMax = senders.bytes() > bytesMax;
+        long onceBytes = senders.bytes() - senders.tombstones().bytes() - senders.repeatingBytes();
+        return findSilent(senders.firstToFallSilent(), isOverMax ? 0 : LONG_SILENCE_NANOS)
+                .or(() -> findSilent(senders.findOldestSingleExport(), LONG_SILENCE_NANOS))
+                .or(() -> isOverMax && onceBytes > reservedBytes / SHARE_DIVISOR
+                        ? senders.findSingleExportOfLargestPartition()
+                        : findSilent(senders.findSingleExportOfLargestPartition(), FLOOD_SILENCE_NANOS))
+                .map(evicted -> senders.evict(evicted, true));
+    }
+
+    private Optional<Sender> findSilent(Optional<Sender> candidate, long silenceNanos) {
+        return candidate.filter(sender -> nowNanos - sender.silentAtNanos() > silenceNanos);
+    }
+}
