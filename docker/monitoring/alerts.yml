@@ -193,8 +193,8 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Node {{ $labels.member }} has invalid configuration files.
-          description: The node cannot load its changed certificates or web configuration. It keeps using the last valid files. Fix the new ones before you restart it.
+          summary: Node {{ $labels.member }} cannot apply a changed configuration file.
+          description: A change to the node's rules file, web configuration or certificates is not in effect. 'quorumgate alarm list' names the file and the cause. Read it before you restart the node.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateBadConfig.md'
       - alert: QuorumgateCertificateEnds
         expr: quorumgate_certificate_expiry_timestamp_seconds - time() < 14 * 86400

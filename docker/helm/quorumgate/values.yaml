@@ -92,6 +92,8 @@ rules: ""
 # An existing ConfigMap with the rules file, instead of "rules".
 rulesConfigMap:
   name: ""
+  # Or several ConfigMaps, such as one per team. Each has the same key, and they count in the order of their names.
+  names: []
   key: rules.yml
 
 # Basic auth. Set basicAuthUsers: {NAME: PASSWORD}, or existingSecret: {name: NAME} for a Secret with the key web-config.yaml.

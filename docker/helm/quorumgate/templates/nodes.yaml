@@ -8,8 +8,9 @@
 {{- $takeover := include "quorumgate.takeover" . | fromJson }}
 {{- $backup := .Values.backup | default dict }}
 {{- $rules := (.Values.rulesConfigMap).name }}
-{{- if and $rules .Values.rules }}{{ fail "set either rules or rulesConfigMap.name" }}{{ end }}
-{{- $rulesKey := (and $rules .Values.rulesConfigMap.key) | default "rules.yml" }}
+{{- $teams := (.Values.rulesConfigMap).names }}
+{{- if gt (len (compact (list .Values.rules $rules $teams))) 1 }}{{ fail "set only one of rules, rulesConfigMap.name and rulesConfigMap.names" }}{{ end }}
+{{- $rulesKey := (and (or $rules $teams) .Values.rulesConfigMap.key) | default "rules.yml" }}
 {{- if .Values.rules }}{{ $rules = printf "%s-rules" $name }}{{ end }}
 {{- /* The values may have their own volume for /tmp, or one with that name. */}}
 {{- $tmp := "tmp" }}
@@ -191,7 +192,9 @@ spec:
             {{- if $web }}
             - {name: QUORUMGATE_WEB_CONFIG_FILE, value: /etc/quorumgate/web/web-config{{ if and $isHttps (not ((.Values.webConfiguration).existingSecret).name) }}-tls{{ end }}.yaml}
             {{- end }}
-            {{- if $rules }}
+            {{- if $teams }}
+            - {name: QUORUMGATE_RULES_FILE, value: /etc/quorumgate/rules}
+            {{- else if $rules }}
             - {name: QUORUMGATE_RULES_FILE, value: {{ print "/etc/quorumgate/rules/" $rulesKey | quote }}}
             {{- end }}
             {{- if $backup.existingClaim }}
@@ -289,7 +292,7 @@ spec:
             {{- if $web }}
             - {name: web, mountPath: /etc/quorumgate/web}
             {{- end }}
-            {{- if $rules }}
+            {{- if or $rules $teams }}
             - {name: quorumgate-rules, mountPath: /etc/quorumgate/rules}
             {{- end }}
             {{- if $certificates }}
@@ -315,6 +318,15 @@ spec:
         {{- with $rules }}
         # Optional, so that a deleted ConfigMap does not keep the pods of a running cluster from restarting.
         - {name: quorumgate-rules, configMap: {name: {{ quote . }}, optional: true}}
+        {{- end }}
+        {{- with $teams }}
+        # Each file is named after its ConfigMap, because equal keys would overwrite each other.
+        - name: quorumgate-rules
+          projected:
+            sources:
+              {{- range . }}
+              - configMap: {name: {{ quote . }}, optional: true, items: [{key: {{ quote $rulesKey }}, path: {{ printf "%s.yml" . | quote }}}]}
+              {{- end }}
         {{- end }}
         {{- if $isGenerated }}
         - {name: cluster-tls, emptyDir: {medium: Memory}}

@@ -1,5 +1,6 @@
 @import dev.quorumgate.gateway.rules.RuleKey
 @import dev.quorumgate.http.pages.view.DisplayFormat
+@import dev.quorumgate.http.pages.view.Links
 @import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.JobPage
 @param PageLayout frame
@@ -10,7 +11,7 @@
 <section class="settings" data-key="settings">
 <h2>Schedule@if(page.hasMultipleChecks()) <small>of ${subject.title()}</small>@endif</h2>
 <dl class="pairs">
-<div><dt>Expected</dt><dd>${next.describeSchedule()}@if(next.expectation().isPresent()), <a href="${next.expectation().get().ruleNumber().map(number -> "rules#rule-" + number).orElse(null)}">${next.describeScheduleSource()}</a>@endif</dd></div>
+<div><dt>Expected</dt><dd>${next.describeSchedule()}@if(next.expectation().isPresent()), <a href="${next.expectation().get().ruleNumber().map(Links::ruleUrl).orElse(null)}">${next.describeScheduleSource()}</a>@endif</dd></div>
 @if(next.expectation().isPresent())
 <div><dt>Grace period</dt><dd>${next.formatGracePeriod()}, ${next.describeGraceSource()}${next.describeGraceExtension()}</dd></div>
 @if(next.hasRegularSchedule())

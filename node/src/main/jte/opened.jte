@@ -29,7 +29,7 @@
 <div><dt>${group.row().isExpired() ? "Push time expires" : "Expires"}</dt><dd>@if(group.rules().expiry().isPresent())@template.due(frame = frame, time = group.rules().expiry().get())@else never@endif</dd></div>
 </dl>
 @for(var rule : group.rules().appliedRules())
-<p class="applied"><a href="rules#rule-${rule.number()}">Rule ${rule.number()}</a> <code>${String.join(", ", rule.settings())}</code></p>
+<p class="applied"><a href="${Links.ruleUrl(rule.number())}">Rule ${rule.number()}</a> <code>${String.join(", ", rule.settings())}</code></p>
 @endfor
 <ul class="values times">
 @for(var time : group.timeFamilies())

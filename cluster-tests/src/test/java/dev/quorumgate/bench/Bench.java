@@ -82,6 +82,7 @@ public final class Bench {
             case "--aggregation" -> AggregationBench.run(plan);
             case "--otlp" -> OtlpBench.run(plan);
             case "--old-runs" -> new OldRunsBench(plan, withBaseline(defaults, baseline, defaults)).run();
+            case "--rules" -> new RulesBench(plan).run();
             case "--reads" -> new ReadsBench(plan, withBaseline(defaults, baseline, defaults)).run();
             case "--failover" -> FailoverBench.run(plan);
             case "--growth" -> GrowthBench.run(plan);

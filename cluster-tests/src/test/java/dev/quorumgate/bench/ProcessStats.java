@@ -18,13 +18,21 @@ final class ProcessStats {
     private ProcessStats() {}
 
     static double residentMib(long pid) throws IOException {
+        return readMib(pid, "VmRSS");
+    }
+
+    static double peakResidentMib(long pid) throws IOException {
+        return readMib(pid, "VmHWM");
+    }
+
+    private static double readMib(long pid, String field) throws IOException {
         List<String> status = Files.readAllLines(Path.of("/proc", Long.toString(pid), "status"));
         for (String line : status) {
-            if (line.startsWith("VmRSS:")) {
+            if (line.startsWith(field + ":")) {
                 return Double.parseDouble(line.replaceAll("[^0-9]", "")) / KIB_PER_MIB;
             }
         }
-        throw new IOException("process " + pid + " has no VmRSS");
+        throw new IOException("process " + pid + " has no " + field);
     }
 
     /**

@@ -30,7 +30,7 @@ record ReadsBench(BenchPlan plan, List<NodeSetup> setups) {
     private static final double CPU_SECONDS_MAX = 2;
 
     /** Changes a node's state, or reads it. */
-    private interface Step {
+    interface Step {
         void run(RawHttp connection) throws IOException;
     }
 
@@ -202,21 +202,21 @@ record ReadsBench(BenchPlan plan, List<NodeSetup> setups) {
         return seconds * 1e3 / requests;
     }
 
-    private static double cpuSeconds(BenchSubject subject) throws IOException {
+    static double cpuSeconds(BenchSubject subject) throws IOException {
         return ProcessStats.cpuSeconds(subject.pids().get(0));
     }
 
-    private static void run(BenchSubject subject, Step step) throws IOException {
+    static void run(BenchSubject subject, Step step) throws IOException {
         try (RawHttp connection = new RawHttp(subject.addresses().get(0), SocketFactory.getDefault())) {
             step.run(connection);
         }
     }
 
-    private static void get(RawHttp connection, String path) throws IOException {
+    static void get(RawHttp connection, String path) throws IOException {
         send(connection, RawHttp.buildGet(path, "Accept-Encoding: gzip"));
     }
 
-    private static void send(RawHttp connection, byte[] request) throws IOException {
+    static void send(RawHttp connection, byte[] request) throws IOException {
         int status = connection.send(request).status();
         if (status != 200) {
             throw new IOException("the node returned " + status);

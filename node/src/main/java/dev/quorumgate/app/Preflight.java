@@ -12,6 +12,7 @@ import dev.quorumgate.cluster.alarms.DiskSpaceMonitor;
 import dev.quorumgate.cluster.recovery.DataIntegrityCheck;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.rules.RuleWarnings;
 import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.webconfig.WebConfig;
@@ -156,6 +157,8 @@ final class Preflight {
             if (config.rulesFile().isPresent()) {
                 RulesFile file = new RulesFile(config.rulesFile().get());
                 file.requireValid();
+                RuleWarnings.findWithoutCluster(file.lastValidRules())
+                        .forEach(warning -> warnings.add("--rules.file: " + warning));
                 validWebConfig.ifPresent(web -> warnings.addAll(
                         MissingUsersCheck.findLockouts(config.cluster().self().name(), file.lastValidRules(), web)));
             }

@@ -55,8 +55,8 @@ enum Flag {
                     + " acknowledged."),
     RULES_FILE(
             "--rules.file=",
-            "YAML file with the rules for TTL, limits, schedules, aggregation and access. The cluster uses the"
-                    + " file that a majority of its voters have, and reloads it when it changes."),
+            "YAML file, or directory of such files, with the rules for TTL, limits, schedules, aggregation and access."
+                    + " The cluster uses the text that a majority of its voters have, and reloads it when it changes."),
     STORAGE_PATH(
             "--storage.path=./data",
             "Data directory. With --persistence.file=FILE, the default is FILE.quorumgate, unless ./data"

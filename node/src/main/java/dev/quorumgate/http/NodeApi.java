@@ -106,7 +106,8 @@ public final class NodeApi {
                         "query API responses"));
         this.permissions = new LocalPermissions(node.reader(), node.readiness(), node.cluster());
         this.membership = new MembershipHeaders(node.nodeName(), node.cluster());
-        this.authenticator = new RequestAuthenticator(webConfig::state, node.metrics());
+        this.authenticator = new RequestAuthenticator(
+                webConfig::state, () -> node.reader().latestView().rules().document(), node.metrics());
     }
 
     /**
@@ -146,15 +147,16 @@ public final class NodeApi {
 
     private void registerWriteApi(JavalinConfig config) {
         Cors cors = new Cors(web.corsOrigins(), config.router, webConfig::state);
-        registerRequestFilters(config, cors);
-        registerErrorHandlers(config, cors);
+        AuthHandler auth = new AuthHandler(authenticator, web, limits.bodies(), new UnauthorizedPushes(node.pushes()));
+        registerRequestFilters(config, cors, auth);
+        registerErrorHandlers(config, cors, auth);
         registerPushRoutes(config.routes);
         registerOtlpRoutes(config.routes);
     }
 
-    private void registerRequestFilters(JavalinConfig config, Cors cors) {
+    private void registerRequestFilters(JavalinConfig config, Cors cors, AuthHandler auth) {
         CsrfCheck csrf = new CsrfCheck(web);
-        AuthHandler auth = new AuthHandler(authenticator, web, limits.bodies(), new UnauthorizedPushes(node.pushes()));
+
         config.jetty.modifyServer(
                 server -> server.insertHandler(new PushQueueHandler(limits, auth::authenticateBeforeRouting)));
         if (!web.trustedProxies().isEmpty()) {
@@ -176,11 +178,11 @@ public final class NodeApi {
         config.routes.after(limits.bodies()::discardIfRejected);
     }
 
-    private static void registerErrorHandlers(JavalinConfig config, Cors cors) {
+    private static void registerErrorHandlers(JavalinConfig config, Cors cors, AuthHandler auth) {
         UnmatchedRequests unmatched = new UnmatchedRequests();
         config.events.handlerAdded(unmatched::registerRoute);
 
-        config.routes.exception(RequestException.class, ErrorResponses::send);
+        config.routes.exception(RequestException.class, auth::sendRejection);
         config.routes.exception(
                 InvalidParameterException.class, (e, ctx) -> ErrorResponses.send(RequestException.of(e), ctx));
         config.routes.exception(MethodNotAllowedResponse.class, unmatched::handleMethodNotAllowed);

@@ -179,6 +179,19 @@ class KubernetesFilesTest {
     }
 
     @Test
+    void projectsOneConfigMapPerTeamIntoRulesDirectory() throws Exception {
+        Manifest manifest = Manifest.parse(
+                Chart.template("rulesConfigMap: {names: [payments, search]}").output());
+
+        manifest.validate();
+        assertThat(manifest.workload("quorumgate").toString())
+                .contains(
+                        "\"value\":\"/etc/quorumgate/rules\"",
+                        "{\"key\":\"rules.yml\",\"path\":\"payments.yml\"}",
+                        "{\"key\":\"rules.yml\",\"path\":\"search.yml\"}");
+    }
+
+    @Test
     void balancerAvoidsKubernetesNodesThatCannotRunIt() throws Exception {
         JsonObject balancer = Manifest.parse(Files.readString(MANIFEST)).workload("quorumgate-balancer");
 

@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.sun.net.httpserver.HttpServer;
 import dev.quorumgate.FreePorts;
+import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.clustertests.features.SampleJobs;
 import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
@@ -28,12 +29,15 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +56,11 @@ class TeamAlertsTest {
             - {match: '{job="index"}', expected_every: 1s, grace: 1s, labels: {team: search}}
             - {match: '{job="invoices"}', labels: {team: payments}}
             """;
+
+    private static final List<String> TEAMS =
+            List.of("payments", "search", "ads", "billing", "data", "identity", "infra", "mail", "maps", "shop");
+
+    private static final String HASH_OF_SECRET = "$2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge";
 
     /** Longer than the shortened {@code keep_firing_for}, a scrape, an evaluation and a notification together. */
     private static final Duration RESOLVE_TIME = Duration.ofSeconds(20);
@@ -115,6 +124,102 @@ class TeamAlertsTest {
         assertThat(curl("http://" + alertmanager + "/api/v2/alerts?silenced=false&filter=pushed_job%3Ddump"))
                 .contains("db-2", "db-3")
                 .doesNotContain("db-1");
+    }
+
+    @Test
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    void companyDeclaresItsJobsInDirectoryAndMovesToPasswords(TestRun run) throws Exception {
+        assumeTrue(
+                Shell.isOnPath("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
+        Path rules = run.directory("rules");
+        for (String team : TEAMS) {
+            Files.writeString(rules.resolve(team + ".yml"), declareJobs(team));
+        }
+        String access = "access: [{user: (anonymous), match: '{}', may: push}, {user: (anonymous), may: scrape}]";
+        Files.writeString(rules.resolve("00-platform.yml"), access);
+        Path web = Files.writeString(run.directory("web").resolve("web.yml"), "{}");
+        TestCluster cluster = run.cluster()
+                .flags("--rules.file=" + rules, "--web.config.file=" + web)
+                .start();
+        String alertmanager = startAlertmanager(run, startWebhook(run));
+        Prometheus prometheus = startPrometheus(run, cluster, alertmanager);
+        Gateway gateway = cluster.followers().get(0).gateway();
+
+        curl(gateway.url() + "/ping/job/search-7/1");
+        curl(gateway.url() + "/ping/job/payments-0/2");
+        Await.untilAsserted(
+                "each team has its messages",
+                () -> assertThat(notifications)
+                        .containsOnlyKeys(
+                                "/search The job search-7 is failing. exit code 1",
+                                "/search The job search-crawl is overdue. a run was due at TIME",
+                                "/search The job search-index is overdue. a run was due at TIME",
+                                "/payments The job payments-0 is failing. exit code 2"));
+        assertThat(curl("http://" + alertmanager + "/api/v2/alerts?filter=severity%3Dcritical&filter=team%3Dpayments"))
+                .contains("payments-0");
+        assertThat(cluster.cli().runChecked("job", "list", "--limit=0").out().lines())
+                .hasSizeGreaterThan(5000);
+
+        AtomicBoolean isDone = new AtomicBoolean();
+        run.addCleanup(() -> isDone.set(true));
+        FutureTask<Void> pushes = new FutureTask<>(() -> pushUntil(isDone, cluster.allNodes()));
+        new Thread(pushes).start();
+        Files.writeString(web, "basic_auth_users: {payments: " + HASH_OF_SECRET + "}");
+        Await.untilAsserted(
+                "the operator sees that the team still pushes anonymously",
+                () -> assertThat(prometheus.query("quorumgate_anonymous_push_time_seconds{pushed_job='payments-1'}"))
+                        .hasSize(3));
+        Files.writeString(
+                rules.resolve("payments.yml"),
+                declareJobs("payments") + "access: [{user: payments, match: '{job=~\"payments-.*\"}', may: push}]");
+        Files.writeString(rules.resolve("00-platform.yml"), access.replace("{}", "{job!~\"payments-.*\"}"));
+        Await.until(
+                "the team needs its password",
+                () -> gateway.push("/job/payments-2", "m 1\n").status() == 401);
+        long closedAt = Instant.now().getEpochSecond();
+        Await.untilAsserted(
+                "only the other teams push anonymously",
+                () -> assertThat(prometheus.query(
+                                "max by (pushed_job) (quorumgate_anonymous_push_time_seconds) > " + (closedAt + 5)))
+                        .hasSize(TEAMS.size() - 1));
+        isDone.set(true);
+        pushes.get();
+
+        Files.delete(rules.resolve("payments.yml"));
+        cluster.leader().log().awaitMessage("alarm=" + Alarm.Kind.BAD_CONFIG);
+        assertThat(gateway.get("/rules?q=payments.yml").text()).contains("differs from these rules", "payments-0");
+        pushAsTeam(gateway, "payments");
+    }
+
+    /** Returns a file with 500 jobs that are not due yet. The first is critical, and two more of one team are overdue. */
+    private static String declareJobs(String team) {
+        StringBuilder text = new StringBuilder("rules:\n");
+        for (int i = 0; i < 500; i++) {
+            text.append("  - match: '{job=\"%s-%d\"}'\n    schedule: '%d 3 * * *'\n    grace: 2h\n"
+                            .formatted(team, i, i % 60))
+                    .append(i == 0 ? "    labels: {severity: critical}\n" : "");
+        }
+        if (team.equals("search")) {
+            text.append("  - {match: '{job=~\"search-(index|crawl)\"}', expected_every: 1s, grace: 1s}\n");
+        }
+        return text + "  - {match: '{job=~\"%1$s-.*\"}', labels: {team: %1$s}}\n".formatted(team);
+    }
+
+    private static Void pushUntil(AtomicBoolean isDone, List<ClusterNode> nodes) throws Exception {
+        for (int i = 0; !isDone.get(); i++) {
+            pushAsTeam(nodes.get(i % nodes.size()).gateway(), TEAMS.get(i % TEAMS.size()));
+        }
+        return null;
+    }
+
+    /** Only one team has a password, and its client sends it only after a challenge. */
+    private static void pushAsTeam(Gateway gateway, String team) throws Exception {
+        Shell.runChecked(List.of(
+                "sh",
+                "-c",
+                "echo 'm 1' | curl -fsS --data-binary @- "
+                        + (team.equals("payments") ? "--anyauth -u payments:secret " : "") + gateway.url()
+                        + "/metrics/job/" + team + "-1"));
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.storage;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.Await;
+import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Exposition;
@@ -13,6 +14,8 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.state.command.LogFormat;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -73,9 +76,22 @@ class RollingUpgradeTest {
         Client gaugeSums = startClient((gateway, n) -> exportUpDown(gateway, "gauge", n, start + n % 2));
 
         restartAndLead(cluster, Program.QUORUMGATE, "n1", "n2");
+        // An old member must decide as the new ones do, so the new limits and keys wait for it.
+        String oldRules = cluster.cli().runChecked("rules", "get").out().strip();
+        Path large = Files.writeString(
+                run.directory("rules").resolve("large.yml"),
+                oldRules.replace("[", "[" + "{match: 'job=\"none\"', expire_after: 1d},".repeat(200)));
+        Cli newCli = Cli.of(run, List.of(cluster.node("n2").address().admin()));
+        assertThat(newCli.run("rules", "apply", large.toString()).err())
+                .contains("at most 200 entries while a member runs 0.6.0");
+        Path small = Files.writeString(
+                large.resolveSibling("small.yml"),
+                oldRules.replace("[", "[{match: 'job=\"none\"', expire_after: 1d},"));
+        newCli.runChecked("rules", "apply", small.toString());
         restartAndLead(cluster, previous, "n2", "n1");
         restartAndLead(cluster, Program.QUORUMGATE, "n1", "n2", "n3");
         cluster.allNodes().forEach(node -> node.log().awaitMessage(NEWEST_FORMAT));
+        newCli.runChecked("rules", "apply", large.toString());
         awaitMoreRequests();
         isStopping = true;
         for (Client client : clients) {

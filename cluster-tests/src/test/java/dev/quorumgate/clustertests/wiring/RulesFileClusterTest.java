@@ -116,7 +116,7 @@ class RulesFileClusterTest {
             assertThat(refused.err()).contains("rules.yml");
         }
         assertThat(cli.runChecked("rules", "diff", other).out()).contains("+rules");
-        assertThat(node.gateway().get("/rules").text()).contains("The rules come from the file");
+        assertThat(node.gateway().get("/rules").text()).contains("The rules come from");
 
         node.kill();
         write("n1", "");

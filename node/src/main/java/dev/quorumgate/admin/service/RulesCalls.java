@@ -26,8 +26,11 @@ import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import dev.quorumgate.proto.admin.GetRulesReply;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.SourceLines;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.StateView;
@@ -35,10 +38,13 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -91,6 +97,10 @@ final class RulesCalls {
         }
         try {
             return apply(request, expectedVersion, OperatorIdentity.currentClient(), deadline);
+        } catch (InvalidRulesException e) {
+            return ApplyRulesReply.newBuilder()
+                    .addAllMistakes(String.valueOf(e.getMessage()).lines().toList())
+                    .build();
         } catch (OmissionException e) {
             throw new UnsafeOperationException(
                     "nothing was changed, because " + e.getMessage(),
@@ -111,24 +121,24 @@ final class RulesCalls {
     ApplyRulesReply apply(ApplyRulesRequest request, OptionalLong expectedVersion, Client client, CallDeadline deadline)
             throws Exception {
         ApplyRulesReply.Builder reply = ApplyRulesReply.newBuilder();
-        Rules rules;
-        try {
-            rules = RulesParser.parse(request.getText());
-        } catch (InvalidRulesException e) {
-            return reply.addAllMistakes(String.valueOf(e.getMessage()).lines().toList())
-                    .build();
-        }
+        Rules rules = RulesParser.parse(request.getText(), findLogFormat(client, deadline));
         StateView view = deadline.await(reader.readLinearizable());
         if (new Command.SetRules(rules, expectedVersion)
                 .isOutdatedBy(view.rules().document(), view.rules().version())) {
             throw versionConflictError(expectedVersion.orElseThrow());
         }
-        addPreview(RulesPreview.of(view, rules, Instant.now()), reply);
+        Set<Rule> oldRules = new HashSet<>(view.rules().document().list());
+        addPreview(RulesPreview.of(view, rules, Instant.now()), oldRules, rules.lines(), reply);
         List<Omission> omissions = Omission.findAll(view, rules);
         omissions.forEach(omission -> reply.addOmissions(omission.subject())
                 .addWarnings(request.getConfirmOmissions() ? omission.describeEffect() : omission.describe()));
         addWarningsAndLockout(view.rules().document(), rules, deadline, reply);
-        reply.addAllWarnings(IneffectiveSettings.findWarnings(rules, view))
+        // The review of a change is about that change. The unchanged document gets the warnings of all rules.
+        boolean isSameText = rules.text().equals(view.rules().document().text());
+        IntPredicate isReviewed =
+                i -> isSameText || !oldRules.contains(rules.list().get(i));
+        reply.addAllWarnings(
+                        RuleWarnings.abbreviate(IneffectiveSettings.findWarnings(rules, isReviewed, Optional.of(view))))
                 .addAllWarnings(UnmonitoredJobs.findWarnings(rules, view))
                 .addAllWarnings(GroupingHints.findWarnings(JobEvaluator.forPreview(view, rules, Instant.now())));
         boolean isRejected = request.getRefuseLockout() && reply.getNeedsConfirmation();
@@ -158,6 +168,15 @@ final class RulesCalls {
         return reply.setPreviousText(view.rules().document().text()).build();
     }
 
+    /** Returns the cluster's log format. A new or just upgraded cluster shows it only with its next entry. */
+    private int findLogFormat(Client client, CallDeadline deadline) throws Exception {
+        if (reader.latestView().logFormat() >= LogFormat.NEWEST) {
+            return LogFormat.NEWEST;
+        }
+        deadline.await(appender.append(client, new Command.Resume(Command.Resume.TRASH)));
+        return deadline.await(reader.readLinearizable()).logFormat();
+    }
+
     private static UnsafeOperationException versionConflictError(long version) {
         return new UnsafeOperationException(
                 "nothing was changed, because the rules of the cluster are not at version " + version,
@@ -171,7 +190,7 @@ final class RulesCalls {
         AccessUserCheck users = AccessUserCheck.of(newRules);
         MemberAuthConfigs authConfigs =
                 users.namedUsers().isEmpty() ? MemberAuthConfigs.EMPTY : diagnostics.fetchAuthConfigs(deadline);
-        reply.addAllWarnings(RuleWarnings.find(oldRules, newRules, authConfigs.byMember()))
+        reply.addAllWarnings(RuleWarnings.abbreviate(RuleWarnings.find(oldRules, newRules, authConfigs.byMember())))
                 .setNeedsConfirmation(users.introducesLockout(AccessUserCheck.of(oldRules), authConfigs.byMember()));
         authConfigs
                 .unknownMembers()
@@ -179,9 +198,16 @@ final class RulesCalls {
                         + " were not checked, because it does not respond; run 'doctor' later"));
     }
 
-    private static void addPreview(RulesPreview preview, ApplyRulesReply.Builder reply) {
-        for (RulesPreview.RuleUsage match : preview.rules()) {
+    private static void addPreview(
+            RulesPreview preview, Set<Rule> oldRules, SourceLines lines, ApplyRulesReply.Builder reply) {
+        for (int i = 0; i < preview.rules().size(); i++) {
+            RulesPreview.RuleUsage match = preview.rules().get(i);
             ApplyRulesReply.Match.Builder rule = reply.addRulesBuilder()
+                    .setUnchanged(oldRules.contains(match.rule()))
+                    .setSource(lines.ofRule(i)
+                            .filter(line -> !line.file().isEmpty())
+                            .map(String::valueOf)
+                            .orElse(""))
                     .setSelector(match.rule().selector().toString())
                     .setGroups(match.groups())
                     .setSeries(match.series());

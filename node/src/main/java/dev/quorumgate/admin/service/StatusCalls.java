@@ -117,6 +117,7 @@ final class StatusCalls {
                         .setProblem("leads a cluster without " + admin.self().name());
             } else {
                 String alarms = report.alarms().stream()
+                        .filter(alarm -> !alarm.asksOnlyForRestart())
                         .map(alarm -> alarm.kind() + ": " + alarm.detail())
                         .collect(Collectors.joining("; "));
                 // A restarting node keeps responding until it exits, but must not count as healthy yet.

@@ -4,10 +4,12 @@ import com.google.common.base.Throwables;
 import dev.quorumgate.admin.service.AdminEndpoint;
 import dev.quorumgate.admin.service.OmissionException;
 import dev.quorumgate.cluster.log.StateReader;
+import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.audit.AuditLog;
+import dev.quorumgate.gateway.rules.InvalidRulesException;
 import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.directory.NodeId;
@@ -122,11 +124,13 @@ public final class RulesFileSync {
                     .apply(content.text(), version, actor)
                     .forEach(warning ->
                             AuditLog.write(actor, new AuditLog.Action("rules", warning), AuditLog.WARNING, 0));
-        } catch (OmissionException e) {
+        } catch (OmissionException | InvalidRulesException e) {
             if (rejection == null) {
                 difference = null; // so that the reason is logged
             }
-            recordDifference("applying it has failed: " + e.getMessage(), true);
+            // The file is valid, but may be too new for a member. Such an error can quote the rules.
+            recordDifference(
+                    "applying it has failed" + (e instanceof OmissionException ? ": " : "\n  ") + e.getMessage(), true);
             rejection = new Rejection(content.hash(), version, nanoTime.getAsLong());
         }
     }
@@ -175,7 +179,10 @@ public final class RulesFileSync {
                 .or(() -> Optional.ofNullable(difference)
                         .filter(each -> rejection != null
                                 || (each.doFilesGovern && nanoTime.getAsLong() - each.sinceNanos > allowed.toNanos()))
-                        .map(this::describe));
+                        .map(this::describe))
+                .or(() -> file.detachedFile()
+                        .map(path -> "--rules.file: '" + path + "' is mounted as a single file, and its source has been"
+                                + " replaced. Mount its directory, without subPath" + Alarm.RESTART_REMEDY));
     }
 
     private static boolean isStored(RulesFile.Content content, StateView view) {

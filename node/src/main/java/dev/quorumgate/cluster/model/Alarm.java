@@ -17,6 +17,9 @@ public record Alarm(Kind kind, String member, Instant since, String detail) {
     /** The message fragment that tells operators how to give a node more memory. */
     public static final String HEAP_SETTING = "the container memory limit, or -Xmx in QUORUMGATE_JAVA_OPTS";
 
+    /** The end of the description of an alarm that a restart clears. */
+    public static final String RESTART_REMEDY = "; a restart applies the change";
+
     /** The type of problem that an alarm reports. */
     public enum Kind {
         /** The disk has less free space than {@code --storage.reserve}. */
@@ -31,7 +34,7 @@ public record Alarm(Kind kind, String member, Instant since, String detail) {
         SLOW_DISK,
         /** The node's heap is nearly full. */
         NOMEMORY,
-        /** A changed certificate or web configuration file is invalid, and would prevent a restart. */
+        /** A change to the certificates, the web configuration or the rules file is not in effect. */
         BAD_CONFIG,
         /** The node has had no leader for much longer than an election takes. */
         NO_LEADER,
@@ -53,6 +56,11 @@ public record Alarm(Kind kind, String member, Instant since, String detail) {
                         message.getMember(),
                         Instant.ofEpochSecond(0, message.getSinceNanos()),
                         message.getDetail()));
+    }
+
+    /** Returns whether the node works as before, and only needs a restart. Such an alarm must not stop a rolling restart. */
+    public boolean asksOnlyForRestart() {
+        return kind == Kind.BAD_CONFIG && detail.endsWith(RESTART_REMEDY);
     }
 
     public dev.quorumgate.proto.admin.Alarm toProto() {

@@ -23,12 +23,16 @@ public final class BoundedFileReader {
      * @throws IOException if the file is unreadable, too large or not text; the message names the file and the reason
      */
     public static String readText(Path file) throws IOException {
-        return decode("file '" + file + "'", readBytes(file));
+        return readText(file, BYTES_MAX);
     }
 
-    /** Reads at most 1 MiB of text from a stream, which error messages call {@code name}. */
-    public static String readText(String name, InputStream in) throws IOException {
-        return decode(name, readBytes(in));
+    public static String readText(Path file, int bytesMax) throws IOException {
+        return decode("file '" + file + "'", readBytes(file, bytesMax));
+    }
+
+    /** Reads text from a stream, which error messages call {@code name}. */
+    public static String readText(String name, InputStream in, int bytesMax) throws IOException {
+        return decode(name, readBytes(in, bytesMax));
     }
 
     private static String decode(String name, byte[] bytes) throws IOException {
@@ -43,16 +47,20 @@ public final class BoundedFileReader {
 
     /** Reads at most 1 MiB from a stream, and fails if there is more. */
     public static byte[] readBytes(InputStream in) throws IOException {
-        byte[] bytes = in.readNBytes(BYTES_MAX + 1);
-        if (bytes.length > BYTES_MAX) {
-            throw new IOException("it has more than " + BYTES_MAX + " bytes; is it the right file?");
+        return readBytes(in, BYTES_MAX);
+    }
+
+    private static byte[] readBytes(InputStream in, int bytesMax) throws IOException {
+        byte[] bytes = in.readNBytes(bytesMax + 1);
+        if (bytes.length > bytesMax) {
+            throw new IOException("it has more than " + bytesMax + " bytes; is it the right file?");
         }
         return bytes;
     }
 
-    private static byte[] readBytes(Path file) throws IOException {
+    private static byte[] readBytes(Path file, int bytesMax) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            return readBytes(in);
+            return readBytes(in, bytesMax);
         } catch (NoSuchFileException e) {
             throw new IOException("file '" + file + "' does not exist", e);
         } catch (AccessDeniedException e) {
@@ -68,7 +76,7 @@ public final class BoundedFileReader {
     /** Returns a string that changes when the file's content changes, or when the file becomes unreadable. */
     public static String fingerprint(Path file) {
         try {
-            return Hashing.sha256().hashBytes(readBytes(file)).toString();
+            return Hashing.sha256().hashBytes(readBytes(file, BYTES_MAX)).toString();
         } catch (IOException e) {
             return String.valueOf(e.getMessage());
         }

@@ -3,9 +3,13 @@ package dev.quorumgate.common.yaml;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.comments.CommentLine;
 import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.events.AliasEvent;
@@ -13,6 +17,8 @@ import org.yaml.snakeyaml.events.CollectionEndEvent;
 import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.events.ScalarEvent;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.StreamReader;
 import org.yaml.snakeyaml.resolver.Resolver;
@@ -35,38 +41,72 @@ public final class BoundedYamlParser extends ParserImpl {
         }
     }
 
+    /** The limits of one or more files together, and how much of them the files have used. Not thread-safe. */
+    public static final class Budget {
+        private final int valuesMax;
+        private final int repeatedSizeMax;
+        private int values;
+        private long repeatedSize;
+
+        /**
+         * Creates an unused budget.
+         *
+         * @param valuesMax the maximum number of keys, scalars, lists, mappings and aliases
+         * @param repeatedSizeMax the maximum number of characters that all aliases together stand for
+         */
+        public Budget(int valuesMax, int repeatedSizeMax) {
+            this.valuesMax = valuesMax;
+            this.repeatedSizeMax = repeatedSizeMax;
+        }
+
+        public boolean isExceeded() {
+            return values > valuesMax || repeatedSize > repeatedSizeMax;
+        }
+    }
+
     /** A value whose end has not been read yet. */
     private record OpenValue(Optional<String> anchor, long sizeBefore) {}
 
-    private final int valuesMax;
-    private final int repeatedSizeMax;
+    private final Budget budget;
     private final Deque<OpenValue> openValues = new ArrayDeque<>();
     private final Map<String, Long> sizeByAnchor = new HashMap<>();
-    private int values;
     private long size;
-    private long repeatedSize;
 
-    private BoundedYamlParser(String text, LoaderOptions options, int valuesMax, int repeatedSizeMax) {
+    private BoundedYamlParser(String text, LoaderOptions options, Budget budget) {
         super(new StreamReader(text), options);
-        this.valuesMax = valuesMax;
-        this.repeatedSizeMax = repeatedSizeMax;
+        this.budget = budget;
     }
 
-    /**
-     * Returns a composer that throws {@link TooLargeException} for a document beyond the limits.
-     *
-     * @param valuesMax the maximum number of keys, scalars, lists, mappings and aliases in the text
-     * @param repeatedSizeMax the maximum number of characters that all aliases together stand for
-     */
-    public static Composer newComposer(String text, LoaderOptions options, int valuesMax, int repeatedSizeMax) {
-        return new Composer(new BoundedYamlParser(text, options, valuesMax, repeatedSizeMax), new Resolver(), options);
+    /** Returns a composer that throws {@link TooLargeException} for a document beyond the budget. */
+    public static Composer newComposer(String text, LoaderOptions options, Budget budget) {
+        return new CompactComposer(new BoundedYamlParser(text, options, budget), options);
+    }
+
+    /** Halves the memory of scalars, which otherwise keep their own copy of each key, and two positions. */
+    private static final class CompactComposer extends Composer {
+        private final Map<String, String> texts = new HashMap<>();
+
+        CompactComposer(BoundedYamlParser parser, LoaderOptions options) {
+            super(parser, new Resolver(), options);
+        }
+
+        @Override
+        protected Node composeScalarNode(@Nullable String anchor, List<CommentLine> comments) {
+            ScalarNode node = (ScalarNode) super.composeScalarNode(anchor, comments);
+            String text = texts.computeIfAbsent(node.getValue(), Function.identity());
+            return anchor != null
+                    ? node
+                    : new ScalarNode(
+                            node.getTag(), text, node.getStartMark(), node.getStartMark(), node.getScalarStyle());
+        }
     }
 
     @Override
     public Event getEvent() {
         Event event = super.getEvent();
-        if (event instanceof NodeEvent && ++values > valuesMax) {
-            throw new TooLargeException("the file has more than " + valuesMax + " keys and values", event);
+        if (event instanceof NodeEvent && ++budget.values > budget.valuesMax) {
+            throw new TooLargeException(
+                    "there are more than " + budget.valuesMax + " keys and values up to here", event);
         }
         if (event instanceof AliasEvent alias) {
             repeat(alias);
@@ -93,10 +133,10 @@ public final class BoundedYamlParser extends ParserImpl {
         // The composer reports an unknown anchor.
         long aliasSize = sizeByAnchor.getOrDefault(alias.getAnchor(), 0L);
         size += aliasSize;
-        repeatedSize += aliasSize;
-        if (repeatedSize > repeatedSizeMax) {
+        budget.repeatedSize += aliasSize;
+        if (budget.isExceeded()) {
             throw new TooLargeException(
-                    "the aliases up to here repeat more than " + repeatedSizeMax
+                    "the aliases up to here repeat more than " + budget.repeatedSizeMax
                             + " characters; use fewer aliases, or shorter values",
                     alias);
         }

@@ -31,12 +31,22 @@ public final class YamlFile {
      */
     public static Optional<YamlMapping> parseRoot(
             String text, Path file, String exampleKey, ValidationErrors<SourcePosition> errors) {
+        return parseRoot(text, file, exampleKey, errors, new BoundedYamlParser.Budget(VALUES_MAX, REPEATED_SIZE_MAX));
+    }
+
+    /** Parses a document within the given limits. */
+    public static Optional<YamlMapping> parseRoot(
+            String text,
+            Path file,
+            String exampleKey,
+            ValidationErrors<SourcePosition> errors,
+            BoundedYamlParser.Budget budget) {
         LoaderOptions options = new LoaderOptions();
+        options.setCodePointLimit(Integer.MAX_VALUE); // the text is already in memory
         options.setNestingDepthLimit(NESTING_MAX);
-        options.setMaxAliasesForCollections(VALUES_MAX); // their size is limited instead
+        options.setMaxAliasesForCollections(Integer.MAX_VALUE); // their size is limited instead
         try {
-            Node node = BoundedYamlParser.newComposer(text, options, VALUES_MAX, REPEATED_SIZE_MAX)
-                    .getSingleNode();
+            Node node = BoundedYamlParser.newComposer(text, options, budget).getSingleNode();
             if (node == null || node.getTag().equals(Tag.NULL)) {
                 return Optional.empty();
             }

@@ -1,5 +1,6 @@
 package dev.quorumgate.common.yaml;
 
+import com.google.common.collect.Lists;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.common.text.ValidationErrors;
 import java.nio.file.Path;
@@ -98,13 +99,13 @@ public final class YamlMapping {
                 .map(node -> new YamlMapping(file, node, errors));
     }
 
-    /** Reads the value of {@code key} as a list of mappings. */
+    /** Reads the value of {@code key} as a list of mappings. To save memory, each access creates its element. */
     public List<YamlMapping> readMappings(String key) {
-        return readNode(key, SequenceNode.class, "a list, each entry starting with '- '").stream()
+        List<Node> nodes = readNode(key, SequenceNode.class, "a list, each entry starting with '- '").stream()
                 .flatMap(list -> list.getValue().stream())
                 .filter(node -> checkType(node instanceof MappingNode, key, node, "a mapping in each entry"))
-                .map(node -> new YamlMapping(file, (MappingNode) node, errors))
                 .toList();
+        return Lists.transform(nodes, node -> new YamlMapping(file, (MappingNode) node, errors));
     }
 
     public boolean hasKey(String key) {

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.audit;
 
+import dev.quorumgate.state.rules.Grant;
 import java.util.List;
 
 /**
@@ -9,6 +10,6 @@ import java.util.List;
  */
 public record Actor(String user, String source) {
     public static Actor of(List<String> userNames, String source) {
-        return new Actor(userNames.isEmpty() ? "(anonymous)" : userNames.get(0), source);
+        return new Actor(userNames.isEmpty() ? Grant.ANONYMOUS : userNames.get(0), source);
     }
 }

@@ -5,16 +5,14 @@ import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.parse.otlp.OtlpNames;
-import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.select.SelectorMatcher;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
  * Builds the labels that are used to route and silence a group's alerts, from the grouping labels and the matching
- * rule's {@code labels}.
+ * rules' {@code labels}.
  */
 public final class AlertLabels {
     /**
@@ -65,9 +63,7 @@ public final class AlertLabels {
             labels.put("schedule_origin", "learned");
             labels.put("severity", "info");
         }
-        rules.findSetting(group, Rule::labels, SelectorMatcher.DIRECT)
-                .orElse(List.of())
-                .forEach(label -> labels.put(label.name(), label.value()));
+        rules.labelsOf(group).forEach(label -> labels.put(label.name(), label.value()));
         labels.values().removeIf(String::isEmpty);
         return labels;
     }

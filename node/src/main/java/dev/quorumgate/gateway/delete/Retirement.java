@@ -123,8 +123,8 @@ public record Retirement(String job, Optional<String> checkId, OptionalLong expe
      * matches the rule.
      */
     boolean isStillExpectedByRule(Rules rules, List<GroupingKey> retired, List<GroupingKey> remaining) {
-        return rules.findScheduleRuleIndexes(job).stream()
-                .map(position -> rules.list().get(position).selector())
+        return rules.findExpectations(job).stream()
+                .map(Rules.Expectation::selector)
                 .anyMatch(selector -> (checkId.isEmpty() || retired.stream().anyMatch(selector::matches))
                         && remaining.stream().noneMatch(selector::matches));
     }

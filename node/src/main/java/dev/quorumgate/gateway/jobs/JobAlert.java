@@ -6,10 +6,8 @@ import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.ScheduleSpec;
-import dev.quorumgate.state.select.SelectorMatcher;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -132,7 +130,7 @@ public record JobAlert(
                         key.labels().stream()
                                 .filter(label -> label.name().equals(AlertLabels.TEAM))
                                 .findAny(),
-                        check.job().rules().findSetting(key, Rule::labels, SelectorMatcher.DIRECT)))
+                        check.job().rules().labelsOf(key)))
                 : Optional.empty();
     }
 

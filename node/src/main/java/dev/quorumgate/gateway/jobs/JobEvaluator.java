@@ -191,7 +191,8 @@ public final class JobEvaluator {
 
     private JobStatus updateStatus(JobCache.Key<JobStatus> key, long fingerprint) {
         JobEvaluation evaluation = evaluate(key.job(), 0, Set.of());
-        JobStatus status = JobStatus.of(evaluation, fingerprint, reader.canSeeAllGroupsOf(key.job()));
+        JobStatus status =
+                JobStatus.of(evaluation, fingerprint, reader.hasTrash(key.job()), reader.canSeeAllGroupsOf(key.job()));
         // A client can ask for any name.
         if (!evaluation.checks().isEmpty()) {
             cache.put(key, status);

@@ -17,11 +17,13 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.SelectorIndex;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Placeholders;
 import dev.quorumgate.state.view.StateView;
@@ -30,14 +32,17 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -120,18 +125,29 @@ final class JobReader {
         if (!unsampled.isEmpty()) {
             groups.findChecks(group -> unsampled.contains(group.presence())).forEach(sampler::include);
         }
-        policies.findRulesExpecting(job).forEach(rule -> includeMatchOf(rule.selector(), groups, sampler));
+        includeExpectedChecks(job, groups, sampler);
         List<Check> checks = toChecks(sampler.finish(), groups, snapshot, unsampled);
         return snapshot.withSample(checks, sampler.omitted());
     }
 
-    /** Includes a check that spares a rule its placeholder, or else all deleted checks, which give its last run. */
-    private static void includeMatchOf(GroupSelector selector, JobGroups groups, CheckSampler sampler) {
-        Predicate<GroupRuns> isMatch = group -> selector.matches(group.key());
-        groups.findChecks(isMatch.and(group -> !group.isDeleted()))
-                .findFirst()
-                .ifPresentOrElse(
-                        sampler::include, () -> groups.findChecks(isMatch).forEach(sampler::include));
+    /** Includes a check that spares each rule its placeholder, or else all deleted checks, which give its last run. */
+    private void includeExpectedChecks(String job, JobGroups groups, CheckSampler sampler) {
+        Rules rules = policies.rules();
+        Set<Integer> unmet = new HashSet<>();
+        rules.findExpectations(job).forEach(rule -> unmet.add(rule.ruleIndex()));
+        Function<GroupRuns, List<Integer>> unmetRulesOf = group -> unmet.isEmpty()
+                ? List.of()
+                : IntStream.of(rules.index().findMatches(group.key()))
+                        .filter(unmet::contains)
+                        .boxed()
+                        .toList();
+        if (!unmet.isEmpty()) {
+            groups.findChecks(group -> !group.isDeleted() && unmet.removeAll(unmetRulesOf.apply(group)))
+                    .forEach(sampler::include);
+        }
+        if (!unmet.isEmpty()) {
+            groups.findChecks(group -> !unmetRulesOf.apply(group).isEmpty()).forEach(sampler::include);
+        }
     }
 
     private List<Check> toChecks(
@@ -237,9 +253,9 @@ final class JobReader {
                 redactor);
     }
 
-    /** Returns a hash of the data from which a job's status is evaluated, except the trash. */
+    /** Returns a hash of the data from which a job's status is evaluated, except what is in the trash. */
     long fingerprintOf(String job) {
-        long[] sum = {readWithoutChecks(job, 1, redactor()).fingerprint()};
+        long[] sum = {readWithoutChecks(job, 1, redactor()).fingerprint() + (hasTrash(job) ? 1 : 0)};
         forEachRelevantGroup(job, (group, presence, policy) -> sum[0] += JobGroups.fingerprintOf(group, presence));
         return sum[0];
     }
@@ -309,7 +325,7 @@ final class JobReader {
      */
     private List<Check> createPlaceholderChecks(JobSnapshot snapshot, List<Check> checks) {
         String job = snapshot.name();
-        List<JobPolicyFactory.ExpectedJobRule> expectingRules = policies.findRulesExpecting(job);
+        List<Rules.Expectation> expectingRules = policies.rules().findExpectations(job);
         Optional<Job.DeclaredSettings> pingSettings = snapshot.jobWideSettings()
                 .filter(settings -> settings.settings().expectsRuns());
         if (expectingRules.isEmpty() && pingSettings.isEmpty()) {
@@ -323,20 +339,20 @@ final class JobReader {
         long jobLastRunNanos = TimeUnit.SECONDS.toNanos(
                 pushHistoryOf(job).map(PushHistory::lastPushSeconds).orElse(0L));
         List<Check> placeholders = new ArrayList<>();
-        for (JobPolicyFactory.ExpectedJobRule rule : expectingRules) {
-            if (keys.stream().noneMatch(rule.selector()::matches)) {
-                long last = keys.isEmpty() && expectingRules.size() == 1
-                        ? jobLastRunNanos
-                        : Stream.concat(
-                                        findTrashedGroups(job).stream(),
-                                        checks.stream().flatMap(check -> check.groups().stream()))
-                                .filter(each -> rule.selector().matches(each.key()))
-                                .mapToLong(each -> each.group().lastRunNanos())
-                                .max()
-                                .orElse(0);
-                placeholders.add(
-                        createPlaceholderCheck(rule.selector().commonKey(), rule.policy(), Optional.empty(), last));
-            }
+        SelectorIndex index = policies.rules().index();
+        Set<Integer> metRules = new HashSet<>();
+        keys.forEach(key -> IntStream.of(index.findMatches(key)).forEach(metRules::add));
+        List<Rules.Expectation> unmet = expectingRules.stream()
+                .filter(rule -> !metRules.contains(rule.ruleIndex()))
+                .toList();
+        boolean coversJob = keys.isEmpty() && expectingRules.size() == 1;
+        Map<Integer, Long> lastRunByRule = unmet.isEmpty() || coversJob ? Map.of() : findLastRunsByRule(job, checks);
+        for (Rules.Expectation rule : unmet) {
+            placeholders.add(createPlaceholderCheck(
+                    rule.selector().commonKey(),
+                    policies.policyOf(rule),
+                    Optional.empty(),
+                    coversJob ? jobLastRunNanos : lastRunByRule.getOrDefault(rule.ruleIndex(), 0L)));
         }
         if (keys.isEmpty()
                 && checks.stream().allMatch(check -> check.pingSettings().isPresent())) {
@@ -351,6 +367,18 @@ final class JobReader {
         }
         placeholders.removeIf(check -> !isVisible(check.latestGroup().key()));
         return placeholders;
+    }
+
+    private Map<Integer, Long> findLastRunsByRule(String job, List<Check> checks) {
+        Map<Integer, Long> lastRuns = new HashMap<>();
+        Stream.concat(findTrashedGroups(job).stream(), checks.stream().flatMap(check -> check.groups().stream()))
+                .forEach(each -> IntStream.of(policies.rules().index().findMatches(each.key()))
+                        .forEach(rule -> lastRuns.merge(rule, each.group().lastRunNanos(), Math::max)));
+        return lastRuns;
+    }
+
+    boolean hasTrash(String job) {
+        return StateView.hasJob(view.history().trash().byKey(), job);
     }
 
     private Check createPlaceholderCheck(

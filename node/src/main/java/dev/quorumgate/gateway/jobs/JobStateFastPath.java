@@ -2,10 +2,10 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.policy.JobPolicy;
-import dev.quorumgate.gateway.jobs.policy.JobPolicyFactory;
 import dev.quorumgate.gateway.jobs.policy.OverduePrefilter;
 import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.gateway.schedule.DueTime;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.Group;
 import java.time.Instant;
 import java.util.List;
@@ -61,12 +61,10 @@ final class JobStateFastPath {
 
     /** Returns the job's state, or null if a full {@link JobEvaluation} is needed. */
     Job.@Nullable State tryEvaluate(
-            List<JobPolicyFactory.ExpectedJobRule> expectingRules,
-            Function<String, Optional<DueTime>> learnedDue,
-            Instant now) {
+            List<Rules.Expectation> expectingRules, Function<String, Optional<DueTime>> learnedDue, Instant now) {
         JobPolicy policy = groupPolicy.jobPolicy();
-        for (JobPolicyFactory.ExpectedJobRule rule : expectingRules) {
-            isEligible &= rule.policy().scheduleKey().equals(policy.scheduleKey());
+        for (Rules.Expectation rule : expectingRules) {
+            isEligible &= policy.scheduleKey().ruleNumber().equals(Optional.of(rule.ruleIndex() + 1));
         }
         if (!isEligible || lastRunNanos == 0) {
             return null;

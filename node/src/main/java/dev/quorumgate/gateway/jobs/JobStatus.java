@@ -36,7 +36,7 @@ record JobStatus(
     private static final int PROBLEM_BYTES = 250;
     private static final int LABEL_BYTES = 100;
 
-    static JobStatus of(JobEvaluation evaluation, long fingerprint, boolean canSeeAllGroups) {
+    static JobStatus of(JobEvaluation evaluation, long fingerprint, boolean hasTrash, boolean canSeeAllGroups) {
         EvaluationClock clock = evaluation.clock();
         boolean exists = evaluation.jobExists();
         Optional<Job.State> state = Optional.of(evaluation.state()).filter(any -> exists);
@@ -53,7 +53,7 @@ record JobStatus(
         boolean hasPlaceholder = evaluation.snapshot().checks().stream()
                 .anyMatch(check -> check.latestGroup().presence() == GroupRuns.Presence.AWAITED);
         return new JobStatus(
-                hasPlaceholder ? 0 : fingerprint,
+                hasPlaceholder && hasTrash ? 0 : fingerprint,
                 clock.validFromNanos(),
                 clock.validUntilNanos(),
                 state,

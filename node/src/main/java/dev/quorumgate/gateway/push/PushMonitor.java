@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.push;
 
 import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
@@ -9,6 +10,7 @@ import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.Grant;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.UUID;
@@ -17,8 +19,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Reports rejected pushes in this node's metrics, log, refused push list and per-job counts. Called only by
- * {@link RefusalRecorder}. Thread-safe.
+ * Reports rejected pushes in this node's metrics, log, refused push list and per-job counts, and anonymous pushes in its
+ * metrics. Called only by {@link RefusalRecorder}. Thread-safe.
  */
 public final class PushMonitor {
     private static final Logger logger = LoggerFactory.getLogger(PushMonitor.class);
@@ -36,11 +38,20 @@ public final class PushMonitor {
     /** Counts the data points of an OTLP export, and records rejected points like a rejected push. */
     void recordExport(Client client, ExportResult result) {
         metrics.recordOtlpPoints(result.pointCount(), result.refusedPoints().count(), result.evictedSenderPoints());
-        result.refusals().forEach(refused -> recordRefusal(client, refused.refusal()));
+        result.refusals()
+                .forEach(refused -> recordRefusal(
+                        client, AccessControl.challengeIfUnauthenticated(refused.refusal(), client.userNames())));
     }
 
     void recordChallenge(Client client, RequestException refusal, long fingerprint) {
         refusals.challenges().add(fingerprint, toRefusedPush(client, refusal), this::recordUnauthorized);
+    }
+
+    /** Records a permitted push, ping or export if its client has skipped its password. */
+    void recordIfAnonymous(Client client, GroupingKey key) {
+        if (client.userNames().equals(Grant.UNAUTHENTICATED)) {
+            metrics.recordAnonymousPush(key.job());
+        }
     }
 
     void recordLogin(long fingerprint) {
@@ -75,6 +86,9 @@ public final class PushMonitor {
         if (refusal.reason() == RefusalReason.UNAUTHORIZED) {
             recordUnauthorized(toRefusedPush(client, refusal));
             return;
+        }
+        if (refusal.reason() == RefusalReason.FORBIDDEN && client.userNames().equals(Grant.UNAUTHENTICATED)) {
+            return; // the server sends a 401 instead, and records it unless the client retries with its password
         }
         RequestLine request = client.request();
         String reason = refusal.message();

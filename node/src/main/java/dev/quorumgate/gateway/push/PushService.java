@@ -73,6 +73,7 @@ public final class PushService {
         this.appender = appender;
         this.limits = new ParseLimits(memory, settings.bodyBytesMax());
         this.bodyLimit = BodyLimit.of(settings.bodyBytesMax(), HeapBudgets.ofThisProcess());
+
         this.refusals = new RefusalRecorder(reader, appender.log(), settings.nameRules(), monitor);
     }
 
@@ -90,7 +91,15 @@ public final class PushService {
     }
 
     private CompletableFuture<PushResult> recordAndRedact(Client client, PushResult result) {
+        recordIfAnonymous(client, result);
         return refusals.record(client, result).thenCompose(recorded -> redact(client, recorded));
+    }
+
+    private PushResult recordIfAnonymous(Client client, PushResult result) {
+        if (result instanceof PushResult.Accepted accepted) {
+            accepted.keys().forEach(key -> refusals.recordIfAnonymous(client, key));
+        }
+        return result;
     }
 
     /** Removes what the state machine has said about other groups and hosts, unless the sender may see it. */
@@ -153,7 +162,7 @@ public final class PushService {
                 .thenCompose(append)
                 .exceptionally(failure -> toRefusedResult(
                         recordRefusal(client, unwrapRefusal(failure).withGroup(key)), usage))
-                .thenCompose(result -> redact(client, result));
+                .thenCompose(result -> redact(client, recordIfAnonymous(client, result)));
     }
 
     /** Stores a ping whose body could not be read, and then fails with the body's error. */
@@ -396,6 +405,7 @@ public final class PushService {
 
     private CompletableFuture<ExportResult> storeResource(Client client, ResourceExport resource) {
         return requirePermission(client, resource.key())
+                .thenRun(() -> refusals.recordIfAnonymous(client, resource.key()))
                 .thenCompose(allowed -> resource.store(command -> appender.append(client, command)))
                 .exceptionally(resource::rejectAllPoints)
                 .thenCompose(result -> refusals.recordResource(client, result));

@@ -95,6 +95,11 @@ final class RefusalRecorder {
         monitor.ifPresent(pushMonitor -> pushMonitor.recordChallenge(client, refusal, fingerprint));
     }
 
+    /** Records a push that will be rejected once clients need a password. */
+    void recordIfAnonymous(Client client, GroupingKey key) {
+        monitor.ifPresent(pushMonitor -> pushMonitor.recordIfAnonymous(client, key));
+    }
+
     void recordLogin(long fingerprint) {
         monitor.ifPresent(pushMonitor -> pushMonitor.recordLogin(fingerprint));
     }

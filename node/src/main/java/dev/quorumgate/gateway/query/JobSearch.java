@@ -7,7 +7,6 @@ import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.Run;
@@ -15,7 +14,6 @@ import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.Selection;
-import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Placeholders;
@@ -86,12 +84,13 @@ public final class JobSearch {
                 .byJob()
                 .forEachEntry(
                         (job, counters) -> counters.jobWideSettings().ifPresent(settings -> keys.add(settings.key())));
-        for (Rule rule : rules.list()) {
-            // A rule's selector lacks its groups' other labels, so team!=a would match every job of team a.
-            if (rule.expectedJob().isPresent()
-                    && !hasMatch(view.byKey(), rule.selector(), any -> true)
-                    && !hasMatch(view.history().tombstones().byKey(), rule.selector(), Group::isExpired)) {
-                keys.add(rule.selector().commonKey());
+        for (String job : rules.expectedJobs()) {
+            for (Rules.Expectation rule : rules.findExpectations(job)) {
+                // A rule's selector lacks its groups' other labels, so team!=a would match every job of team a.
+                if (!hasMatch(view.byKey(), rule.selector(), any -> true)
+                        && !hasMatch(view.history().tombstones().byKey(), rule.selector(), Group::isExpired)) {
+                    keys.add(rule.selector().commonKey());
+                }
             }
         }
         return keys;
@@ -100,8 +99,12 @@ public final class JobSearch {
     private static boolean hasMatch(
             SortedTree<GroupingKey, Group> groups, GroupSelector selector, Predicate<Group> filter) {
         String job = selector.exactJobName().orElseThrow();
-        return groups.valuesFrom(GroupingKey.ofJob(job), key -> key.job().equals(job)).stream()
-                .anyMatch(group -> filter.test(group) && selector.matches(group.key()));
+        boolean[] isFound = {false};
+        groups.visitFrom(GroupingKey.ofJob(job), (key, group) -> {
+            isFound[0] = filter.test(group) && selector.matches(key);
+            return !isFound[0] && key.job().equals(job);
+        });
+        return isFound[0];
     }
 
     private void addMatchingJobs(SortedTree<GroupingKey, Group> groups) throws SelectorTooExpensiveException {
@@ -118,8 +121,7 @@ public final class JobSearch {
             return;
         }
         // A matcher uses the first label with its name, so the rule's labels take precedence.
-        List<Label> labels = new ArrayList<>(rules.findSetting(group.key(), Rule::labels, SelectorMatcher.DIRECT)
-                .orElse(List.of()));
+        List<Label> labels = new ArrayList<>(rules.labelsOf(group.key()));
         labels.addAll(group.key().labels());
         List<Label> hosts = findHosts(group.runs());
         if (isSelected(labels, hosts)) {

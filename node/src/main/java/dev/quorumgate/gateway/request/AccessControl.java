@@ -4,9 +4,11 @@ import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.StateView;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -24,6 +26,15 @@ public final class AccessControl {
         if (denial.isPresent()) {
             throw new RequestException(RefusalReason.FORBIDDEN, denial.get());
         }
+    }
+
+    /** Turns a 403 into a 401 if the client has skipped the node's authentication. */
+    public static RequestException challengeIfUnauthenticated(RequestException refusal, List<String> userNames) {
+        if (refusal.reason() != RefusalReason.FORBIDDEN || !userNames.equals(Grant.UNAUTHENTICATED)) {
+            return refusal;
+        }
+        RequestException challenge = new RequestException(RefusalReason.UNAUTHORIZED, refusal.message());
+        return refusal.groupingKey().map(challenge::withGroup).orElse(challenge);
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.request;
 import com.google.common.hash.Hashing;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.StateView;
 import java.nio.ByteBuffer;
@@ -21,7 +22,8 @@ import java.util.function.Supplier;
  *
  * @param isOperator true if the client uses the admin port, which grants all permissions and has separate memory and
  *     thread limits
- * @param userNames the basic auth user, or the names in a verified certificate; empty for an anonymous client
+ * @param userNames the basic auth user, or the names in a verified certificate. For an anonymous client, {@link
+ *     Grant#UNAUTHENTICATED} if the node has passwords, and otherwise empty
  * @param actor the client's name and address, as shown in the audit log
  * @param idempotencyKey identifies retries of this request
  * @param waitTimes supplies how long the request has waited so far

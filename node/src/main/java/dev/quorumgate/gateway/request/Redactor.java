@@ -8,6 +8,7 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.SelectorMatcher;
 import java.util.Optional;
 
 /**
@@ -65,7 +66,9 @@ public record Redactor(Permissions permissions) {
 
     /** Redacts an entry of the refused push list, or returns empty if the client may not scrape its group. */
     public Optional<RefusedPush> redact(RefusedPush push) {
-        Permissions certain = push.isKeyPartial() ? permissions.with(Redactor::matchesPartialKey) : permissions;
+        Permissions certain = push.isKeyPartial()
+                ? permissions.with(SelectorMatcher.unmetered(Redactor::matchesPartialKey))
+                : permissions;
         if (!push.key().map(key -> certain.isAllowed(Permission.SCRAPE, key)).orElseGet(this::canReadAllGroups)) {
             return Optional.empty();
         }
@@ -113,7 +116,8 @@ public record Redactor(Permissions permissions) {
     }
 
     private boolean isOwnRule(String selector) {
-        return permissions.rules().list().stream()
+        return permissions.rules().limitedRules().stream()
+                .map(permissions.rules().list()::get)
                 .anyMatch(rule -> rule.selector().toString().equals(selector)
                         && permissions.isAllowedForAll(Permission.SCRAPE, rule.selector()));
     }

@@ -42,9 +42,11 @@ public record AccessUserCheck(List<String> users) {
         return new AccessUserCheck(rules.access().stream().map(Grant::user).toList());
     }
 
-    /** Returns the users that must authenticate: all except {@link Grant#EVERYONE}. */
+    /** Returns the users that must authenticate: all except {@link Grant#EVERYONE} and {@link Grant#ANONYMOUS}. */
     public List<String> namedUsers() {
-        return users.stream().filter(user -> !user.equals(Grant.EVERYONE)).toList();
+        return users.stream()
+                .filter(user -> !user.equals(Grant.EVERYONE) && !user.equals(Grant.ANONYMOUS))
+                .toList();
     }
 
     /** Returns the mismatches with the access section, at most one per distinct authentication configuration. */
@@ -87,7 +89,12 @@ public record AccessUserCheck(List<String> users) {
             String advice = auth.asksForCertificates()
                     ? "set client_auth_type to RequireAndVerifyClientCert or VerifyClientCertIfGiven"
                     : "start each node with a --web.config.file that has the users of the access section";
-            return Optional.of(new Problem(members, true, cause + ", and every client gets " + permissions, advice));
+            // The entry for anonymous clients comes before the first password.
+            boolean locksOut = !users.contains(Grant.ANONYMOUS);
+            String granted = locksOut
+                    ? permissions
+                    : "only the permissions of " + (hasEveryone ? "'*' and " : "") + Grant.ANONYMOUS;
+            return Optional.of(new Problem(members, locksOut, cause + ", and every client gets " + granted, advice));
         }
         return Optional.of(new Problem(
                 members,

@@ -9,7 +9,7 @@ import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -66,12 +66,11 @@ public record GroupRules(List<AppliedRule> appliedRules, Optional<Instant> expir
 
     public static GroupRules of(StateView view, Group group, Permissions permissions) {
         Rules rules = view.rules().document();
-        Set<RuleKey> resolvedKeys = EnumSet.noneOf(RuleKey.class);
+        Set<String> resolved = new HashSet<>();
         List<AppliedRule> appliedRules = new ArrayList<>();
-        for (int i = 0; i < rules.list().size(); i++) {
+        for (int i : rules.index().findMatches(group.key())) {
             Rule rule = rules.list().get(i);
-            List<String> settings =
-                    rule.selector().matches(group.key()) ? RuleKey.describe(rule, resolvedKeys::add) : List.of();
+            List<String> settings = RuleKey.describe(rule, resolved::add);
             if (!settings.isEmpty()) {
                 appliedRules.add(AppliedRule.of(i + 1, rule, settings, permissions));
             }

@@ -6,19 +6,23 @@ import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.SourceLines;
 import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /**
- * A protection of the stored rules that new rules would remove without saying so: the access section, or a setting
- * without which the next push overwrites a stored total. A file that was written for another purpose looks the same.
+ * A protection of the stored rules that new rules would remove without saying so: the access section, a file, or a
+ * setting without which the next push overwrites a stored total. A file that was written for another purpose looks the same.
  *
  * @param subject what the new rules lack
  * @param consequence what would happen
@@ -40,6 +44,13 @@ public record Omission(String subject, String consequence, String placement, Str
                     "write",
                     "access: [{user: '*', may: admin}]"));
         }
+        for (String file : findMissingFiles(oldRules, newRules)) {
+            found.add(new Omission(
+                    "the file " + RulesWriter.quote(file),
+                    "its rules and access entries would no longer apply",
+                    "keep the file with the content",
+                    "rules: []"));
+        }
         if (oldRules.hasAggregation()) {
             view.byKey().forEachEntry((key, group) -> {
                 if (!group.isExpired() && found.size() < COUNT_MAX) {
@@ -48,6 +59,24 @@ public record Omission(String subject, String consequence, String placement, Str
             });
         }
         return found.stream().limit(COUNT_MAX).toList();
+    }
+
+    /** Returns the files that are gone, as in a half-updated directory, unless other files have all their entries. */
+    private static Set<String> findMissingFiles(Rules oldRules, Rules newRules) {
+        Set<String> files = new TreeSet<>();
+        addFilesOfLostEntries(oldRules.list(), oldRules.lines().rules(), newRules.list(), files);
+        addFilesOfLostEntries(oldRules.access(), oldRules.lines().access(), newRules.access(), files);
+        files.remove("");
+        RulesText.split(newRules.text()).forEach(part -> files.remove(part.file()));
+        return files;
+    }
+
+    private static <T> void addFilesOfLostEntries(
+            List<T> before, List<SourceLines.Line> lines, List<T> after, Set<String> files) {
+        Set<T> kept = new HashSet<>(after);
+        IntStream.range(0, lines.size())
+                .filter(i -> !kept.contains(before.get(i)))
+                .forEach(i -> files.add(lines.get(i).file()));
     }
 
     private static List<Omission> findForGroup(Group group, Rules oldRules, Rules newRules) {

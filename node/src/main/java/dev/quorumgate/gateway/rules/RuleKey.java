@@ -16,14 +16,14 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The settings that a rule can define in the rules document. A group takes each setting from the first matching rule
- * that defines it. Limits are not listed here, because the limits of all matching rules apply.
+ * that defines it, and so each of its alert labels. Limits are not listed here, because the limits of all matching rules apply.
  */
 public enum RuleKey {
-    EXPIRY(Rule::expiry),
+    EXPIRE_AFTER(Rule::expireAfter),
+    KEEP_PUSH_TIME(Rule::keepPushTime),
     SERIES_EXPIRY(Rule::seriesExpiry),
     TIMING(Rule::schedule),
     GRACE(Rule::grace),
@@ -49,12 +49,28 @@ public enum RuleKey {
         return accessor.apply(rule).isPresent();
     }
 
-    /** Formats a rule's limits and the settings that pass the filter, as {@code key: value} lines. */
-    public static List<String> describe(Rule rule, Predicate<RuleKey> filter) {
+    /** Returns the names of the settings that this key stands for in a rule. */
+    List<String> settingsIn(Rule rule) {
+        return this == LABELS
+                ? rule.labels().orElse(List.of()).stream()
+                        .map(RuleKey::settingOf)
+                        .toList()
+                : isSetIn(rule) ? List.of(name()) : List.of();
+    }
+
+    private static String settingOf(Label label) {
+        return "label " + label.name();
+    }
+
+    /** Formats a rule's limits and the {@linkplain #settingsIn settings} that pass the filter, as {@code key: value} lines. */
+    public static List<String> describe(Rule rule, Predicate<String> filter) {
         List<String> lines = new ArrayList<>();
-        Stream.of(values())
-                .filter(key -> key.isSetIn(rule) && filter.test(key))
-                .forEach(key -> lines.addAll(key.describe(rule)));
+        for (RuleKey key : values()) {
+            List<String> shown = key.settingsIn(rule).stream().filter(filter).toList();
+            if (!shown.isEmpty()) {
+                lines.addAll(key.describe(rule, shown));
+            }
+        }
         if (rule.limits().groups() != StoreLimits.NONE) {
             lines.add("max_groups: " + rule.limits().groups());
         }
@@ -80,16 +96,24 @@ public enum RuleKey {
      * {@code expected_every}.
      */
     String yamlKeyIn(Rule rule) {
-        return describe(rule).get(0).split(":", 2)[0];
+        return describe(rule, List.of()).get(0).split(":", 2)[0];
     }
 
-    private List<String> describe(Rule rule) {
+    private List<String> describe(Rule rule, List<String> settings) {
         return switch (this) {
-            case EXPIRY -> describe(rule.expiry().orElseThrow());
+            case EXPIRE_AFTER ->
+                List.of("expire_after: "
+                        + formatDurationOrNever(rule.expireAfter().orElseThrow()));
+            case KEEP_PUSH_TIME ->
+                List.of("keep_push_time: "
+                        + Quantities.formatShortDuration(rule.keepPushTime().orElseThrow()));
             case SERIES_EXPIRY ->
                 List.of("expire_series_after: "
                         + formatDurationOrNever(rule.seriesExpiry().orElseThrow()));
-            case TIMING -> describe(rule.schedule().orElseThrow());
+            case TIMING ->
+                describe(rule.schedule().orElseThrow()).stream()
+                        .filter(line -> !line.equals("timezone: UTC")) // the default
+                        .toList();
             case GRACE ->
                 List.of("grace: " + Quantities.formatShortDuration(rule.grace().orElseThrow()));
             case EACH_GROUP -> List.of("each_group: " + rule.eachGroup().orElseThrow());
@@ -105,18 +129,15 @@ public enum RuleKey {
                         + Quantities.formatShortDuration(rule.maxDuration().orElseThrow()));
             case FAIL_AFTER -> List.of("fail_after: " + rule.failAfter().orElseThrow());
             case LAST_SUCCESS -> List.of("last_success: " + rule.lastSuccess().orElseThrow());
-            case LABELS -> List.of("labels: " + Label.format(rule.labels().orElseThrow()));
+            case LABELS ->
+                List.of("labels: "
+                        + Label.format(rule.labels().orElseThrow().stream()
+                                .filter(label -> settings.contains(settingOf(label)))
+                                .toList()));
             case RUN_LABELS -> List.of("run_labels: " + rule.runLabels().orElseThrow());
             case LEVELS -> List.of("levels: " + rule.levels().orElseThrow());
             case AGGREGATION -> describe(rule.aggregation().orElseThrow());
         };
-    }
-
-    private static List<String> describe(Rule.Expiry expiry) {
-        String expireAfterLine = "expire_after: " + formatDurationOrNever(expiry.ttl());
-        return expiry.ttl().isZero()
-                ? List.of(expireAfterLine)
-                : List.of(expireAfterLine, "keep_push_time: " + Quantities.formatShortDuration(expiry.keepPushTime()));
     }
 
     private static List<String> describe(ScheduleSpec schedule) {

@@ -16,6 +16,7 @@ import java.time.zone.ZoneRulesProvider;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -99,9 +100,10 @@ final class RuleValueParser {
     }
 
     static Optional<String> findZoneId(String name) {
-        return ZoneRulesProvider.getAvailableZoneIds().stream()
-                .filter(name.strip()::equalsIgnoreCase)
-                .findAny();
+        Set<String> zones = ZoneRulesProvider.getAvailableZoneIds();
+        return zones.contains(name)
+                ? Optional.of(name)
+                : zones.stream().filter(name.strip()::equalsIgnoreCase).findAny();
     }
 
     static Optional<Integer> parseFailureCount(String text) {

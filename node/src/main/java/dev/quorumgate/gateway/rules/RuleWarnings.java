@@ -7,16 +7,20 @@ import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.LabelMatcher;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Finds likely errors in a valid rules document, such as unknown users and shadowed rules. */
 public final class RuleWarnings {
     private static final Pattern WILDCARD = Pattern.compile("(^|[-_])\\*");
-    private static final Pattern LITERAL_ALTERNATIVES = Pattern.compile("[-\\w|]*");
+    private static final Pattern NAMES_WITH_DOTS = Pattern.compile("[-\\w|]*(\\.\\w[-\\w|]*)+");
+    private static final int COUNT_MAX = 100;
 
     private RuleWarnings() {}
 
@@ -32,16 +36,29 @@ public final class RuleWarnings {
             warnings.add("no user may scrape, so Prometheus gets 403");
         }
         checkUsers(AccessUserCheck.of(oldRules), AccessUserCheck.of(newRules), authByMember, warnings);
-        newRules.selectors()
-                .flatMap(selector -> selector.matchers().stream())
-                .distinct()
-                .forEach(matcher -> checkMatcher(matcher, warnings));
+        checkMatchers(newRules, warnings);
         for (int i = 0; i < newRules.list().size(); i++) {
-            for (RuleKey key : RuleKey.values()) {
-                warnIfShadowed(newRules.list(), i, key, warnings);
-            }
+            warnIfShadowed(newRules, i, warnings);
+            warnIfUndeclared(newRules, i, warnings);
         }
         return warnings;
+    }
+
+    /** Returns the warnings that need neither a cluster nor its stored groups. */
+    public static List<String> findWithoutCluster(Rules rules) {
+        List<String> warnings = find(Rules.NONE, rules, Map.of());
+        warnings.addAll(IneffectiveSettings.findWarnings(rules, any -> true, Optional.empty()));
+        return abbreviate(warnings);
+    }
+
+    /** Cuts a list of warnings that is too long to read. */
+    public static List<String> abbreviate(List<String> warnings) {
+        return warnings.size() <= COUNT_MAX
+                ? warnings
+                : Stream.concat(
+                                warnings.stream().limit(COUNT_MAX),
+                                Stream.of((warnings.size() - COUNT_MAX) + " more warnings are not shown"))
+                        .toList();
     }
 
     private static void checkUsers(
@@ -60,25 +77,46 @@ public final class RuleWarnings {
         }
     }
 
-    private static void checkMatcher(LabelMatcher matcher, List<String> warnings) {
-        if (matcher.name().startsWith("__")) {
-            warnings.add(matcher + " does not refer to a grouping label; rules select groups, not metrics");
-        } else if (WILDCARD.matcher(matcher.value()).find()) {
-            warnings.add(matcher
-                    + " has a * that is not a wildcard; write =~\"etl-.*\" for all values that start with etl-");
+    private static void checkMatchers(Rules rules, List<String> warnings) {
+        Set<LabelMatcher> seen = new HashSet<>();
+        List<GroupSelector> selectors = rules.selectors().toList();
+        int ruleCount = rules.list().size();
+        for (int i = 0; i < selectors.size(); i++) {
+            String place = (i < ruleCount
+                            ? rules.lines().ofRule(i)
+                            : rules.lines().ofGrant(i - ruleCount))
+                    .filter(line -> !line.file().isEmpty())
+                    .map(line -> " (" + line + ")")
+                    .orElse("");
+            for (LabelMatcher matcher : selectors.get(i).matchers()) {
+                findMistake(matcher)
+                        .filter(any -> seen.add(matcher))
+                        .ifPresent(mistake -> warnings.add(matcher + place + mistake));
+            }
         }
     }
 
-    /** Returns whether the matcher accepts every group that the selector matches. Detects only simple cases. */
-    private static boolean isImpliedBy(LabelMatcher matcher, GroupSelector selector) {
-        return isAnyJob(matcher)
-                || selector.matchers().stream()
-                        .anyMatch(other -> other.equals(matcher)
-                                || (other.name().equals(matcher.name())
-                                        && extractLiteralValues(other)
-                                                .filter(values ->
-                                                        values.stream().allMatch(matcher::matches))
-                                                .isPresent()));
+    private static Optional<String> findMistake(LabelMatcher matcher) {
+        if (matcher.name().startsWith("__")) {
+            return Optional.of(" does not refer to a grouping label; rules select groups, not metrics");
+        }
+        return Optional.of(" has a * that is not a wildcard; write =~\"etl-.*\" for all values that start with etl-")
+                .filter(any -> WILDCARD.matcher(matcher.value()).find());
+    }
+
+    /** Warns of a pattern that looks like a list of jobs, but is none. */
+    private static void warnIfUndeclared(Rules rules, int position, List<String> warnings) {
+        Rule rule = rules.list().get(position);
+        if (rule.schedule().filter(spec -> !spec.isNever()).isPresent()
+                && rule.expectedJobs().isEmpty()) {
+            rule.selector().matchers().stream()
+                    .filter(matcher -> matcher.name().equals(GroupingKey.JOB)
+                            && matcher.operator() == LabelMatcher.Operator.MATCHES
+                            && NAMES_WITH_DOTS.matcher(matcher.value()).matches())
+                    .forEach(matcher -> warnings.add(rules.lines().nameRule(position)
+                            + " expects its jobs only after their first run, because a dot matches any character;"
+                            + " write \\\\. for a dot"));
+        }
     }
 
     private static boolean isAnyJob(LabelMatcher matcher) {
@@ -91,25 +129,26 @@ public final class RuleWarnings {
                 };
     }
 
-    private static Optional<List<String>> extractLiteralValues(LabelMatcher matcher) {
-        return switch (matcher.operator()) {
-            case EQUAL -> Optional.of(List.of(matcher.value()));
-            case MATCHES ->
-                Optional.of(matcher.value())
-                        .filter(value -> LITERAL_ALTERNATIVES.matcher(value).matches())
-                        .map(value -> List.of(value.split("\\|", -1)));
-            default -> Optional.empty();
-        };
-    }
-
-    private static void warnIfShadowed(List<Rule> rules, int position, RuleKey key, List<String> warnings) {
-        Rule rule = rules.get(position);
-        IntStream.range(0, key.isSetIn(rule) ? position : 0)
-                .filter(i -> key.isSetIn(rules.get(i))
-                        && rules.get(i).selector().matchers().stream()
-                                .allMatch(matcher -> isImpliedBy(matcher, rule.selector())))
-                .findFirst()
-                .ifPresent(i -> warnings.add(key.yamlKeyIn(rule) + " of rule " + (position + 1)
-                        + " never applies, because rule " + (i + 1) + " matches first; put exceptions first"));
+    private static void warnIfShadowed(Rules rules, int position, List<String> warnings) {
+        Rule rule = rules.list().get(position);
+        List<Integer> broader = IntStream.of(rules.index().findCandidates(rule.selector()))
+                .filter(i -> i < position
+                        && rules.list()
+                                .get(i)
+                                .selector()
+                                .filterMatchers(matcher -> !isAnyJob(matcher))
+                                .includes(rule.selector()))
+                .boxed()
+                .toList();
+        for (RuleKey key : RuleKey.values()) {
+            for (String setting : broader.isEmpty() ? List.<String>of() : key.settingsIn(rule)) {
+                broader.stream()
+                        .filter(i -> key.settingsIn(rules.list().get(i)).contains(setting))
+                        .findFirst()
+                        .ifPresent(i -> warnings.add((key == RuleKey.LABELS ? setting : key.yamlKeyIn(rule)) + " of "
+                                + rules.lines().nameRule(position) + " never applies, because "
+                                + rules.lines().nameRule(i) + " matches first; put exceptions first"));
+            }
+        }
     }
 }

@@ -19,7 +19,6 @@ import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.BitSet;
 import java.util.EnumMap;
 import java.util.IntSummaryStatistics;
 import java.util.List;
@@ -57,13 +56,11 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
         /** Returns the usage of each rule by the given groups, in document order. */
         public static List<RuleUsage> count(Rules rules, List<Group> groups) {
             List<Rule> list = rules.list();
-            SelectorIndex index = SelectorIndex.forAllMatches(
-                    list.stream().map(Rule::selector).toList());
+
             long[] groupCounts = new long[list.size()];
             long[] seriesCounts = new long[list.size()];
             for (Group group : groups) {
-                BitSet matches = index.findMatches(group.key());
-                for (int i = matches.nextSetBit(0); i >= 0; i = matches.nextSetBit(i + 1)) {
+                for (int i : rules.index().findMatches(group.key())) {
                     groupCounts[i]++;
                     seriesCounts[i] += group.families().seriesCount();
                 }
@@ -89,14 +86,16 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
         checkNewSelectors(view, newRules, allGroups);
         List<RuleUsage> usages = RuleUsage.count(
                 newRules, allGroups.stream().filter(group -> !group.isExpired()).toList());
-        SelectorIndex rulesAtLimit = SelectorIndex.forAllMatches(usages.stream()
+        SelectorIndex rulesAtLimit = new SelectorIndex(usages.stream()
                 .filter(RuleUsage::isAtLimit)
                 .map(usage -> usage.rule().selector())
                 .toList());
-        SelectorIndex pushGrants = SelectorIndex.forAllMatches(newRules.access().stream()
+        List<GroupSelector> pushSelectors = newRules.access().stream()
                 .filter(grant -> grant.allows(Permission.PUSH))
                 .map(Grant::selector)
-                .toList());
+                .distinct()
+                .toList();
+        SelectorIndex pushGrants = new SelectorIndex(pushSelectors);
         ActiveRules activeRules = view.rules()
                 .withDocument(
                         newRules,
@@ -114,8 +113,10 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
                 case DENIED ->
                     group -> newRules.checkKeyLength(group.key()).isPresent()
                             || (!newRules.access().isEmpty()
-                                    && pushGrants.findMatches(group.key()).isEmpty());
-                case AT_LIMIT -> group -> !rulesAtLimit.findMatches(group.key()).isEmpty();
+                                    && IntStream.of(pushGrants.findCandidates(
+                                                    group.key().labels()))
+                                            .noneMatch(i -> pushSelectors.get(i).matches(group.key())));
+                case AT_LIMIT -> group -> rulesAtLimit.findMatches(group.key()).length > 0;
                 case STARTS_ADDING -> group -> isAggregated(newRules, group) && !isAggregated(oldRules, group);
                 case STOPS_ADDING -> group -> wouldLoseTotals(group, oldRules, newRules);
             };
@@ -139,8 +140,13 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
         IntSummaryStatistics keyBytes =
                 groups.stream().mapToInt(group -> group.key().encoded().length).summaryStatistics();
         List<GroupSelector> inEffect = view.rules().document().selectors().toList();
-        for (GroupSelector selector : newRules.selectors().toList()) {
-            if (inEffect.stream().noneMatch(old -> addsOnlyEqualities(selector, old))) {
+        SelectorIndex index = new SelectorIndex(inEffect);
+        for (GroupSelector selector : newRules.selectors()
+                .filter(each -> each.programSize() > 0)
+                .distinct()
+                .toList()) {
+            if (IntStream.of(index.findCandidates(selector))
+                    .noneMatch(old -> addsOnlyEqualities(selector, inEffect.get(old)))) {
                 Selection.checkForRules(selector, view.byKey(), keyBytes);
             }
         }

@@ -43,6 +43,7 @@ public final class RulesWriter {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 StoreLimits.UNLIMITED,
                 rule.aggregation(),
                 rule.resourceLabels(),

@@ -89,7 +89,12 @@ final class UnknownLabels {
     private boolean recordLabels(SortedTree<GroupingKey, Group> groups, GroupSelector selector, Selection selection)
             throws SelectorTooExpensiveException {
         boolean hasGroups = false;
-        for (Leaf<GroupingKey, Group> leaf : groups) {
+        SortedTree<GroupingKey, Group> candidates = selector.exactJobName()
+                .map(job ->
+                        groups.range(GroupingKey.ofJob(job), key -> key.job().equals(job)))
+                .orElse(groups);
+        for (Leaf<GroupingKey, Group> leaf :
+                missingNames.isEmpty() ? List.<Leaf<GroupingKey, Group>>of() : candidates) {
             for (int i = 0; i < leaf.size() && !missingNames.isEmpty(); i++) {
                 if (selector.mayMatch(leaf.key(i)) && selection.isSelected(leaf.key(i))) {
                     hasGroups = true;

@@ -29,10 +29,11 @@ public final class UnmonitoredJobs {
         Rules oldRules = view.rules().document();
         List<GroupingKey> keys = new ArrayList<>();
         view.byKey().forEachEntry((key, group) -> keys.add(key));
-        oldRules.list().stream()
-                .map(Rule::selector)
-                .filter(selector -> selector.exactJobName().isPresent())
-                .forEach(selector -> keys.add(selector.commonKey()));
+        for (Rule rule : oldRules.list()) {
+            rule.selector()
+                    .namedJobs()
+                    .forEach(job -> keys.add(rule.selector().narrowToJob(job).commonKey()));
+        }
         Map<String, SortedSet<String>> jobsByLostSetting = new TreeMap<>();
         for (GroupingKey key : keys) {
             List<String> lostSettings = listMonitoringSettings(oldRules, key);

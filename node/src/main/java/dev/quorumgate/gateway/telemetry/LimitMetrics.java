@@ -63,7 +63,7 @@ final class LimitMetrics {
         limits.add(new Limit("", "", "--limit.groups", view.byKey().size(), flagLimits.groups()));
         limits.add(new Limit("", "", "--limit.series", view.seriesCount(), flagLimits.series()));
         ActiveRules rules = view.rules();
-        for (int i = 0; i < rules.usage().size(); i++) {
+        for (int i : rules.document().limitedRules()) {
             Rule rule = rules.document().list().get(i);
             ActiveRules.Usage used = rules.usage().get(i);
             String ruleNumber = Integer.toString(i + 1);

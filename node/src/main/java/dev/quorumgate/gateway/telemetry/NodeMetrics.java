@@ -51,6 +51,7 @@ public final class NodeMetrics {
             .name("quorumgate_auth_failures_total")
             .help("Requests whose password was wrong, or was not checked because of too many failed attempts.")
             .register(registry);
+    private final AnonymousPushes anonymousPushes = new AnonymousPushes(registry);
     private final Summary scrapeWait;
     private final Summary scrapeWrite;
     private final Counter scrapes;
@@ -314,6 +315,10 @@ public final class NodeMetrics {
 
     public void recordUnauthorizedPushes(long count) {
         refusals.recordUnauthorized(count);
+    }
+
+    public void recordAnonymousPush(String job) {
+        anonymousPushes.record(job);
     }
 
     public void recordFailedLogin() {

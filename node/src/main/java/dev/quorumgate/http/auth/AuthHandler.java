@@ -1,6 +1,9 @@
 package dev.quorumgate.http.auth;
 
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.request.AccessControl;
+import dev.quorumgate.gateway.request.RefusalReason;
+import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.push.UnauthorizedPushes;
 import dev.quorumgate.http.server.ErrorResponses;
 import dev.quorumgate.http.server.RequestBodies;
@@ -47,11 +50,11 @@ public final class AuthHandler implements Handler {
     }
 
     /**
-     * Authenticates a request before it reaches Javalin, and returns whether it is admitted. {@link #handle} later
+     * Authenticates a write request before it reaches Javalin, and returns whether it is admitted. {@link #handle} later
      * applies the same decision.
      */
     public CompletableFuture<Boolean> authenticateBeforeRouting(Request request) {
-        CompletableFuture<RequestAuthenticator.Decision> decision = authenticate(request);
+        CompletableFuture<RequestAuthenticator.Decision> decision = authenticate(request, /* isWrite= */ true);
         request.setAttribute(EARLY_DECISION_ATTRIBUTE, new EarlyDecision(request, decision));
         if (BasicCredentials.hasScheme(request.getHeaders().get(HttpHeader.AUTHORIZATION))) {
             unauthorizedPushes.recordLogin(request);
@@ -59,11 +62,12 @@ public final class AuthHandler implements Handler {
         return decision.thenApply(result -> result.denial().isEmpty());
     }
 
-    private CompletableFuture<RequestAuthenticator.Decision> authenticate(Request request) {
+    private CompletableFuture<RequestAuthenticator.Decision> authenticate(Request request, boolean isWrite) {
         return authenticator.authenticate(
                 request.getHeaders().get(HttpHeader.AUTHORIZATION),
                 () -> Request.getRemoteAddr(request),
-                () -> clientCertificate(request));
+                () -> clientCertificate(request),
+                isWrite);
     }
 
     @Override
@@ -76,7 +80,7 @@ public final class AuthHandler implements Handler {
         CompletableFuture<RequestAuthenticator.Decision> decision =
                 request.getAttribute(EARLY_DECISION_ATTRIBUTE) instanceof EarlyDecision early
                         ? early.decision
-                        : authenticate(request);
+                        : authenticate(request, /* isWrite= */ false);
         if (decision.isDone()) {
             applyDecision(decision.join(), ctx);
         } else {
@@ -106,6 +110,19 @@ public final class AuthHandler implements Handler {
         } else {
             reject(ctx, denial);
         }
+    }
+
+    /**
+     * Sends a handler's rejection. A client that has skipped its password gets 401 instead of 403, because it may send
+     * the password only after a challenge.
+     */
+    public void sendRejection(RequestException refusal, Context ctx) {
+        RequestException sent = AccessControl.challengeIfUnauthenticated(refusal, Requests.userNames(ctx));
+        if (sent.reason() == RefusalReason.UNAUTHORIZED) {
+            ctx.header(Header.WWW_AUTHENTICATE, "Basic");
+            recordIfPush(ctx, RequestAuthenticator.Denial.NO_PASSWORD);
+        }
+        ErrorResponses.send(sent, ctx);
     }
 
     /** Returns the certificate that the client presented, whether or not it was verified. */

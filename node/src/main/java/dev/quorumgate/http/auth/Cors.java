@@ -6,6 +6,7 @@ import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.http.webconfig.WebConfigFile;
+import dev.quorumgate.state.rules.Grant;
 import io.javalin.config.RouterConfig;
 import io.javalin.event.HandlerMetaInfo;
 import io.javalin.http.Context;
@@ -126,7 +127,7 @@ public final class Cors {
         if (AuthHandler.clientCertificate(Requests.originalRequest(ctx)).isPresent()) {
             throw new RequestException(RefusalReason.FORBIDDEN, messagePrefix + "the browser's client certificate");
         }
-        if (!Requests.userNames(ctx).isEmpty() && !requiresPreflight(ctx)) {
+        if (Grant.isIdentified(Requests.userNames(ctx)) && !requiresPreflight(ctx)) {
             throw new RequestException(
                     RefusalReason.FORBIDDEN,
                     messagePrefix

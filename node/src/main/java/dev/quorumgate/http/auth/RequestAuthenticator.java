@@ -5,6 +5,10 @@ import dev.quorumgate.common.tls.CertificateNames;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
+import dev.quorumgate.state.rules.Grant;
+import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Rules;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +30,7 @@ public final class RequestAuthenticator implements AutoCloseable {
     private final PasswordVerifier passwordVerifier = new PasswordVerifier();
     private final Optional<RateLimit> rateLimit;
     private final FailedLogins failedLogins;
+    private final Supplier<Rules> rules;
 
     /** The reason why a request is rejected, with its HTTP status and message. */
     public enum Denial {
@@ -65,7 +70,7 @@ public final class RequestAuthenticator implements AutoCloseable {
      * The result of authenticating a request.
      *
      * @param denial why the request is rejected, or empty if it is admitted
-     * @param userNames the basic auth user, or the names in a verified client certificate
+     * @param userNames the basic auth user, the names in a verified client certificate, or {@link Grant#UNAUTHENTICATED}
      */
     public record Decision(Optional<Denial> denial, List<String> userNames) {
         private static Decision deny(Denial denial) {
@@ -81,8 +86,10 @@ public final class RequestAuthenticator implements AutoCloseable {
      * Creates the authenticator.
      *
      * @param webConfig supplies the current web configuration. The rate limit is read only once, at startup
+     * @param rules supplies this node's copy of the rules, which say whether a client may skip its password
      */
-    public RequestAuthenticator(Supplier<WebConfigFile.State> webConfig, NodeMetrics metrics) {
+    public RequestAuthenticator(Supplier<WebConfigFile.State> webConfig, Supplier<Rules> rules, NodeMetrics metrics) {
+        this.rules = rules;
         this.webConfig = webConfig;
         this.failedLogins = new FailedLogins(metrics);
         this.rateLimit = webConfig
@@ -102,9 +109,13 @@ public final class RequestAuthenticator implements AutoCloseable {
      *
      * @param authorization the {@code Authorization} header, or null if it is absent
      * @param certificate supplies the certificate that the client presented, if any
+     * @param isWrite true if the request pushes or deletes
      */
     public CompletableFuture<Decision> authenticate(
-            @Nullable String authorization, Supplier<String> address, Supplier<Optional<X509Certificate>> certificate) {
+            @Nullable String authorization,
+            Supplier<String> address,
+            Supplier<Optional<X509Certificate>> certificate,
+            boolean isWrite) {
         WebConfigFile.State current = webConfig.get();
         if (rateLimit.isPresent() && !rateLimit.get().tryAcquire()) {
             return CompletableFuture.completedFuture(Decision.deny(Denial.RATE_LIMIT));
@@ -118,10 +129,23 @@ public final class RequestAuthenticator implements AutoCloseable {
             return CompletableFuture.completedFuture(Decision.admit(
                     verified.map(each -> List.copyOf(CertificateNames.of(each))).orElse(List.of())));
         }
+        if (authorization == null && admitsWithoutPassword(isWrite)) {
+            return CompletableFuture.completedFuture(Decision.admit(Grant.UNAUTHENTICATED));
+        }
         Denial denial = BasicCredentials.hasScheme(authorization) ? Denial.WRONG_PASSWORD : Denial.NO_PASSWORD;
         return BasicCredentials.parse(authorization)
                 .map(credentials -> checkPassword(current.config(), credentials, address.get()))
                 .orElseGet(() -> CompletableFuture.completedFuture(denyUnauthorized(denial, address.get())));
+    }
+
+    /** The handlers check the permission for each group. Reads without such a check must not open to mere senders. */
+    private boolean admitsWithoutPassword(boolean isWrite) {
+        Rules current = rules.get();
+        return current.admitsAnonymousClients()
+                && (isWrite
+                        || Permissions.of(current, Grant.UNAUTHENTICATED)
+                                .checkForAnyGroup(Permission.SCRAPE)
+                                .isEmpty());
     }
 
     private CompletableFuture<Decision> checkPassword(WebConfig config, BasicCredentials credentials, String address) {

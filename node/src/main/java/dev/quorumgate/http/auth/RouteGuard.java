@@ -3,6 +3,7 @@ package dev.quorumgate.http.auth;
 import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.http.server.LocalPermissions;
 import dev.quorumgate.http.server.Requests;
+import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
 import io.javalin.http.Context;
 import io.javalin.security.RouteRole;
@@ -55,8 +56,7 @@ public enum RouteGuard implements RouteRole {
                 cors.checkCrossOriginPush(ctx);
             }
         } else if (guards.contains(SAME_SITE)
-                || (guards.contains(SAME_SITE_IF_AUTHENTICATED)
-                        && !Requests.userNames(ctx).isEmpty())) {
+                || (guards.contains(SAME_SITE_IF_AUTHENTICATED) && Grant.isIdentified(Requests.userNames(ctx)))) {
             csrf.rejectIfCrossSite(ctx);
         }
     }

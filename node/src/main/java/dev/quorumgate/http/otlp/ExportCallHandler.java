@@ -3,6 +3,9 @@ package dev.quorumgate.http.otlp;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.text.ControlCharacters;
 import dev.quorumgate.gateway.audit.Actor;
+import dev.quorumgate.gateway.push.ExportResult;
+import dev.quorumgate.gateway.push.RawBody;
+import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
@@ -70,12 +73,14 @@ final class ExportCallHandler implements ServerCallHandler<InputStream, ExportMe
         String idempotencyKey = Objects.requireNonNullElse(headers.get(IDEMPOTENCY_KEY), "");
         QueuedRequest ticket = message.ticket();
         CompletableFuture<RequestAuthenticator.Decision> authDecision = authenticator.authenticate(
-                headers.get(AUTHORIZATION), source.getAddress()::getHostAddress, () -> findClientCertificate(call));
+                headers.get(AUTHORIZATION),
+                source.getAddress()::getHostAddress,
+                () -> findClientCertificate(call),
+                /* isWrite= */ true);
         CompletableFuture<Void> permit = new CompletableFuture<>();
         CompletableFuture<ExportMetricsServiceResponse> response = permit.thenCompose(unused -> authDecision)
-                .thenCompose(decision -> receiver.storeExport(
+                .thenCompose(decision -> storeExport(
                         requireAuthenticatedClient(decision, source, idempotencyKey, call, ticket),
-                        OtlpEncoding.PROTOBUF,
                         message.toRawBody(() -> call.request(1))))
                 .thenApply(OtlpReceiver::toResponse);
         Futures.whenDone(response, (reply, failure) -> {
@@ -97,6 +102,21 @@ final class ExportCallHandler implements ServerCallHandler<InputStream, ExportMe
                 message.failUnlessReceived("the call has no request");
             }
         };
+    }
+
+    private CompletableFuture<ExportResult> storeExport(Client client, RawBody body) {
+        return receiver.storeExport(client, OtlpEncoding.PROTOBUF, body).exceptionallyCompose(failure -> {
+            if (Futures.unwrap(failure) instanceof RequestException refusal) {
+                RequestException sent = AccessControl.challengeIfUnauthenticated(refusal, client.userNames());
+                if (sent.reason() == RefusalReason.UNAUTHORIZED) {
+                    receiver.service().recordRefusal(client, sent);
+                    throw Status.UNAUTHENTICATED
+                            .withDescription(ControlCharacters.escape(sent.message()))
+                            .asRuntimeException();
+                }
+            }
+            return CompletableFuture.failedFuture(failure);
+        });
     }
 
     private Client requireAuthenticatedClient(

@@ -130,13 +130,16 @@ final class ListPages {
     }
 
     void sendRulesPage(Context ctx, PageLayout layout, PageData data)
-            throws IOException, SelectorTooExpensiveException {
-        Optional<String> file = data.members().governingRulesFile();
-        if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(file))) {
-            PageResponse.send(
-                    ctx,
-                    200,
-                    PageRenderer.renderRules(layout, RulesPage.of(data.stateView(), data.permissions(), file)));
+            throws IOException, InvalidParameterException, SelectorTooExpensiveException {
+        RulesPage page = RulesPage.of(
+                data,
+                readSearchParameter(ctx),
+                parseOffset(ctx),
+                parseParameters(ctx, "rule")
+                        .longValue("rule", 1, Integer.MAX_VALUE)
+                        .orElse(0));
+        if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(page.file(), page.deviatingMembers()))) {
+            PageResponse.send(ctx, 200, PageRenderer.renderRules(layout, page));
         }
     }
 

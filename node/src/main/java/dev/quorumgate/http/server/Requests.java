@@ -5,6 +5,7 @@ import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.http.server.jetty.PeekingEndPoint;
+import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.StateView;
 import io.javalin.http.Context;
@@ -82,8 +83,8 @@ public final class Requests {
     }
 
     /**
-     * Returns the basic auth user, or else the names in a verified client certificate. The list is empty for an
-     * anonymous client.
+     * Returns the basic auth user, or else the names in a verified client certificate. For an anonymous client,
+     * the list is {@link Grant#UNAUTHENTICATED} if the node has passwords, and otherwise empty.
      */
     public static List<String> userNames(Context ctx) {
         List<String> names = ctx.attribute(USER_NAMES_ATTRIBUTE);

@@ -10,6 +10,7 @@ import dev.quorumgate.state.restore.LogFormat8GroupRestorer;
 import dev.quorumgate.state.restore.LogFormat8SeriesRestorer;
 import dev.quorumgate.state.restore.UndoExecutor;
 import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.view.Backlog;
 import java.util.Optional;
@@ -26,7 +27,10 @@ record CommandDispatcher(EntryContext entry, Caller caller) implements Command.V
 
     @Override
     public Outcome visitRequest(Command.Request request) {
-        Permissions permissions = Permissions.of(entry.groups().rules().document(), request.userNames())
+        Rules rules = entry.groups().rules().document();
+        Permissions permissions = (entry.format().supportsAnonymousGrants()
+                        ? Permissions.of(rules, request.userNames())
+                        : Permissions.ofUser(rules, request.userNames()))
                 .with(entry.groups().matcher());
         Caller client = new Caller(caller.sequence(), permissions, request.userNames(), request.idempotencyKey());
         Optional<String> denial = request.command().accept(new AccessCheck(permissions, entry.workMeter()));

@@ -13,7 +13,9 @@ import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Backlog;
 import dev.quorumgate.state.view.EntryWorkLimiter;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -51,7 +53,8 @@ final class RulesExecutor {
     }
 
     private Outcome advanceRuleChange(Backlog.RuleChange change) {
-        Backlog.RuleChange counted = countUsage(delta, change);
+        Backlog.RuleChange counted =
+                countUsage(delta, change, entry.format().indexesRules() ? findCurrentUsage() : Map.of());
         if (counted.ruleIndex() < counted.document().list().size()) {
             delta.setBacklog(delta.backlog().with(counted));
             return Outcome.Unfinished.pausedInBacklog(change.id());
@@ -63,6 +66,17 @@ final class RulesExecutor {
         return Outcome.ACCEPTED;
     }
 
+    /** Returns the usage of the limits in effect, by selector. */
+    private Map<GroupSelector, ActiveRules.Usage> findCurrentUsage() {
+        ActiveRules current = delta.rules();
+        Map<GroupSelector, ActiveRules.Usage> usage = new HashMap<>();
+        for (int i : current.document().limitedRules()) {
+            usage.put(
+                    current.document().list().get(i).selector(), current.usage().get(i));
+        }
+        return usage;
+    }
+
     static Backlog.RuleChange newRuleChange(Rules document, long id) {
         return new Backlog.RuleChange(id, document, ActiveRules.zeroUsage(document), 0, GroupScan.FIRST_KEY);
     }
@@ -70,13 +84,21 @@ final class RulesExecutor {
     /**
      * Counts the groups and series of each rule that has limits, until done or until the command must pause. Processing
      * one rule at a time makes the best use of the selector match cache.
+     *
+     * @param known the usage of the selectors that need no counting
      */
-    static Backlog.RuleChange countUsage(GroupsDelta delta, Backlog.RuleChange change) {
+    static Backlog.RuleChange countUsage(
+            GroupsDelta delta, Backlog.RuleChange change, Map<GroupSelector, ActiveRules.Usage> known) {
         List<Rule> rules = change.document().list();
         List<ActiveRules.Usage> usage = new ArrayList<>(change.usage());
         GroupingKey nextKey = change.nextKey();
         for (int i = change.ruleIndex(); i < rules.size(); i++) {
-            Optional<GroupingKey> resumeKey = rules.get(i).hasLimits()
+            ActiveRules.Usage counted =
+                    rules.get(i).hasLimits() ? known.get(rules.get(i).selector()) : null;
+            if (counted != null) {
+                usage.set(i, counted);
+            }
+            Optional<GroupingKey> resumeKey = rules.get(i).hasLimits() && counted == null
                     ? countRuleUsage(delta, rules.get(i).selector(), nextKey, usage, i)
                     : Optional.empty();
             if (resumeKey.isPresent()) {

@@ -23,6 +23,7 @@ import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -92,7 +93,7 @@ public final class ViewBuilder {
                 List.copyOf(scheduledSince),
                 isStored
                         ? usage
-                        : RulesExecutor.countUsage(delta, RulesExecutor.newRuleChange(document, 0))
+                        : RulesExecutor.countUsage(delta, RulesExecutor.newRuleChange(document, 0), Map.of())
                                 .usage()));
     }
 

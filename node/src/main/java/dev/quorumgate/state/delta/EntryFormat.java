@@ -441,6 +441,24 @@ public final class EntryFormat {
         return number >= LogFormat.LASTING_RUNS;
     }
 
+    /**
+     * Returns whether the work for rules depends only on those that can match a group, and a change counts only the
+     * groups of new limits. Older entries test and count everything.
+     */
+    public boolean indexesRules() {
+        return number >= LogFormat.LASTING_RUNS;
+    }
+
+    /** Returns whether a schedule for {@code job=~"a|b"} expects both jobs. Older entries need an exact name. */
+    public boolean expectsListedJobs() {
+        return number >= LogFormat.LASTING_RUNS;
+    }
+
+    /** Returns whether a grant can name the clients without credentials. In older entries, that name is a user's. */
+    public boolean supportsAnonymousGrants() {
+        return number >= LogFormat.LASTING_RUNS;
+    }
+
     /** Returns whether {@code each_group} makes a group record its push times. */
     public boolean recordsGroupPushTimes() {
         return number < LogFormat.LASTING_RUNS;

@@ -73,7 +73,7 @@ public final class GroupsDelta {
     public GroupsDelta(StateView base, EntryFormat format) {
         this.format = format;
         this.work = new EntryWorkLimiter(format.enforcesWorkLimits(), format.workAllowance());
-        this.matcher = new MeteredSelectorMatcher(work);
+        this.matcher = new MeteredSelectorMatcher(work, format.indexesRules());
         this.backlog = format.enforcesWorkLimits() && !base.backlog().isEnabled() ? Backlog.EMPTY : base.backlog();
         this.byKey = base.byKey();
         this.labelNameSets = base.labelNameSets();

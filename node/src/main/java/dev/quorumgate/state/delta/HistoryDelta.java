@@ -312,8 +312,12 @@ public final class HistoryDelta {
         return pushes == null ? 0 : TimeUnit.SECONDS.toNanos(pushes.lastPushSeconds());
     }
 
-    private Set<String> expectedJobs(Rules rules) {
-        return format.expectsJobsByInterval() ? rules.expectedJobs() : rules.cronScheduledJobs();
+    private boolean isExpected(String job, Rules rules) {
+        return rules.findRulesNaming(job)
+                .anyMatch(rule -> (format.expectsListedJobs()
+                                || rule.selector().exactJobName().isPresent())
+                        && (format.expectsJobsByInterval()
+                                || rule.schedule().orElseThrow().hasCron()));
     }
 
     /**
@@ -397,10 +401,13 @@ public final class HistoryDelta {
     public History finish() {
         history = savepoint();
         if (groups.rules().version() != baseView.rules().version()) {
-            possiblyEmptyJobs.addAll(expectedJobs(baseView.rules().document()));
+            Rules oldRules = baseView.rules().document();
+            oldRules.expectedJobs().stream()
+                    .filter(job -> isExpected(job, oldRules))
+                    .forEach(possiblyEmptyJobs::add);
         }
         for (String job : possiblyEmptyJobs) {
-            if (!expectedJobs(groups.rules().document()).contains(job)
+            if (!isExpected(job, groups.rules().document())
                     && !history.runCounters().forJob(job).settings().expectsRuns()
                     && !StateView.hasJob(groups.byKey(), job)
                     && !history.trash().hasJob(job)

@@ -3,19 +3,19 @@ package dev.quorumgate.state.rules;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.SelectorIndex;
 import dev.quorumgate.state.select.SelectorMatcher;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** The permissions that the rules grant to one client. Immutable. */
 public final class Permissions {
     /** Unrestricted access, which applies to the admin port, and to identified users if the rules have no access section. */
-    public static final Permissions ALL = new Permissions(
-            Rules.NONE,
-            List.of(),
-            List.of(new Grant(Grant.EVERYONE, GroupSelector.ALL, List.of(Permission.ADMIN))),
-            SelectorMatcher.DIRECT,
-            true);
+    public static final Permissions ALL = of(Permission.ADMIN, List.of(GroupSelector.ALL), true);
 
     /** No access, for reads on a node that does not know the access rules. */
     public static final Permissions NONE =
@@ -27,12 +27,19 @@ public final class Permissions {
 
     private final Rules rules;
     private final List<String> userNames;
-    private final List<Grant> grants;
+
+    /** The client's grants, with one index for each name that stands for the client. */
+    private final List<SelectorIndex> grants;
+
     private final SelectorMatcher matcher;
     private final boolean allowsDetails;
 
     private Permissions(
-            Rules rules, List<String> userNames, List<Grant> grants, SelectorMatcher matcher, boolean allowsDetails) {
+            Rules rules,
+            List<String> userNames,
+            List<SelectorIndex> grants,
+            SelectorMatcher matcher,
+            boolean allowsDetails) {
         this.rules = rules;
         this.userNames = userNames;
         this.grants = grants;
@@ -40,27 +47,73 @@ public final class Permissions {
         this.allowsDetails = allowsDetails;
     }
 
-    /** Returns the permissions of the client with the given user names. The list is empty for an anonymous client. */
+    /**
+     * Returns the permissions of the client with the given user names. The list is empty if the node asks for no
+     * credentials, and {@link Grant#UNAUTHENTICATED} if the client has skipped them.
+     */
     public static Permissions of(Rules rules, List<String> userNames) {
-        return rules.access().isEmpty()
-                ? (userNames.isEmpty() ? ALL_WITHOUT_DETAILS : ALL)
-                : new Permissions(
-                        rules,
-                        userNames,
-                        rules.access().stream()
-                                .filter(grant ->
-                                        grant.user().equals(Grant.EVERYONE) || userNames.contains(grant.user()))
-                                .toList(),
-                        SelectorMatcher.DIRECT,
-                        true);
+        if (userNames.equals(Grant.UNAUTHENTICATED)) {
+            return ofGrantees(rules, List.of(), Grant.UNAUTHENTICATED);
+        }
+        return userNames.isEmpty() && rules.admitsAnonymousClients()
+                ? ofGrantees(rules, userNames, List.of(Grant.EVERYONE, Grant.ANONYMOUS))
+                : ofUser(rules, userNames);
+    }
+
+    /** Like {@link #of(Rules, List)}, but {@link Grant#ANONYMOUS} is an ordinary name, as up to log format 12. */
+    public static Permissions ofUser(Rules rules, List<String> userNames) {
+        if (rules.access().isEmpty()) {
+            return userNames.isEmpty() ? ALL_WITHOUT_DETAILS : ALL;
+        }
+        List<String> grantees = new ArrayList<>(userNames);
+        grantees.add(Grant.EVERYONE);
+        return ofGrantees(rules, userNames, grantees);
+    }
+
+    private static Permissions ofGrantees(Rules rules, List<String> userNames, List<String> grantees) {
+        List<SelectorIndex> grants = new ArrayList<>(grantees.size());
+        grantees.forEach(name -> rules.grantsOf(name).ifPresent(grants::add));
+        return new Permissions(rules, userNames, grants, SelectorMatcher.DIRECT, true);
     }
 
     /** Recreates a single permission from an earlier result of {@link #selectors}, regardless of the current rules. */
     public static Permissions of(Permission permission, List<GroupSelector> selectors) {
-        List<Grant> grants = selectors.stream()
-                .map(selector -> new Grant(Grant.EVERYONE, selector, List.of(permission)))
-                .toList();
-        return new Permissions(new Rules("", List.of(), grants), List.of(), grants, SelectorMatcher.DIRECT, false);
+        return of(permission, selectors, false);
+    }
+
+    private static Permissions of(Permission permission, List<GroupSelector> selectors, boolean allowsDetails) {
+        Rules rules = new Rules(
+                "",
+                List.of(),
+                selectors.stream()
+                        .map(selector -> new Grant(Grant.EVERYONE, selector, List.of(permission)))
+                        .toList());
+        return new Permissions(
+                rules,
+                List.of(),
+                rules.grantsOf(Grant.EVERYONE).stream().toList(),
+                SelectorMatcher.DIRECT,
+                allowsDetails);
+    }
+
+    /** Returns the positions of the grants that a search finds in the client's indexes, in document order. */
+    private int[] findGrants(Function<SelectorIndex, int[]> search) {
+        int[] positions = {};
+        for (SelectorIndex index : grants) {
+            positions = SelectorIndex.union(positions, search.apply(index));
+        }
+        return positions;
+    }
+
+    private boolean hasGrant(
+            Function<SelectorIndex, int[]> search, Permission permission, Predicate<GroupSelector> test) {
+        for (int position : findGrants(search)) {
+            Grant grant = rules.access().get(position);
+            if (grant.allows(permission) && test.test(grant.selector())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Returns a copy that evaluates selectors with the given matcher. */
@@ -80,7 +133,8 @@ public final class Permissions {
 
     /** Returns the selectors of the groups for which the client has the permission. */
     public List<GroupSelector> selectors(Permission permission) {
-        return grants.stream()
+        return IntStream.of(findGrants(SelectorIndex::all))
+                .mapToObj(rules.access()::get)
                 .filter(grant -> grant.allows(permission))
                 .map(Grant::selector)
                 .toList();
@@ -88,27 +142,23 @@ public final class Permissions {
 
     public boolean isAllowed(Permission permission, GroupingKey key) {
         boolean isTooLong = rules.checkKeyLength(key).isPresent();
-        for (Grant grant : grants) {
-            if (grant.allows(permission)
-                    && !(isTooLong && grant.selector().programSize() > 0)
-                    && matcher.matches(grant.selector(), key)) {
-                return true;
-            }
-        }
-        return false;
+        return hasGrant(
+                index -> matcher.findCandidates(index, key),
+                permission,
+                selector -> !(isTooLong && selector.programSize() > 0) && matcher.matches(selector, key));
     }
 
     /** Returns whether the client has the permission for all groups, through a grant without label matchers. */
     public boolean isAllowedForAll(Permission permission) {
-        return grants.stream()
-                .anyMatch(grant ->
-                        grant.allows(permission) && grant.selector().matchers().isEmpty());
+        return hasGrant(
+                index -> index.findCandidates(List.of()),
+                permission,
+                selector -> selector.matchers().isEmpty());
     }
 
     /** Returns whether a single grant certainly gives the permission for every group that the selector can match. */
     public boolean isAllowedForAll(Permission permission, GroupSelector selector) {
-        return grants.stream()
-                .anyMatch(grant -> grant.allows(permission) && grant.selector().includes(selector));
+        return hasGrant(index -> index.findCandidates(selector), permission, granted -> granted.includes(selector));
     }
 
     /**
@@ -152,9 +202,7 @@ public final class Permissions {
      * permitted groups.
      */
     public Optional<String> checkForAnyGroup(Permission permission) {
-        return grants.stream().anyMatch(grant -> grant.allows(permission))
-                ? Optional.empty()
-                : formatDenial(permission, "");
+        return hasGrant(SelectorIndex::all, permission, any -> true) ? Optional.empty() : formatDenial(permission, "");
     }
 
     private Optional<String> formatDenial(Permission permission, String scope) {

@@ -4,12 +4,15 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.select.GroupSelector;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
 /**
  * Settings for the groups that a selector matches. An empty setting falls through to later rules.
  *
+ * @param expireAfter the time without a push after which the metrics are removed, or zero for never
+ * @param keepPushTime how much longer {@code push_time_seconds} is kept
  * @param seriesExpiry the time without a push after which an individual series is removed, or zero for never
  * @param schedule the schedule, which overrides the job's learned interval
  * @param grace how late a run may be, and how long it may take if {@code maxDuration} is not set
@@ -25,7 +28,8 @@ import java.util.Optional;
  */
 public record Rule(
         GroupSelector selector,
-        Optional<Expiry> expiry,
+        Optional<Duration> expireAfter,
+        Optional<Duration> keepPushTime,
         Optional<Duration> seriesExpiry,
         Optional<ScheduleSpec> schedule,
         Optional<Duration> grace,
@@ -46,18 +50,18 @@ public record Rule(
      * @param ttl the time without a push after which the metrics are removed, or zero for never
      * @param keepPushTime how much longer {@code push_time_seconds} is kept
      */
-    public record Expiry(Duration ttl, Duration keepPushTime) {}
+    public record Expiry(Duration ttl, Duration keepPushTime) {
+        /** Alerts on stale pushes need time to fire and to be noticed. Part of the log format. */
+        private static final Duration KEEP_PUSH_TIME_DEFAULT_MIN = Duration.ofDays(1);
 
-    /**
-     * Returns the job that this rule names exactly and schedules. The job is expected to run even if it has no groups.
-     */
-    public Optional<String> expectedJob() {
-        return schedule.filter(spec -> !spec.isNever()).flatMap(unused -> selector.exactJobName());
+        public static Duration defaultKeepPushTime(Duration ttl) {
+            return Collections.max(List.of(ttl, KEEP_PUSH_TIME_DEFAULT_MIN));
+        }
     }
 
-    /** Returns the {@link #expectedJob} as log format 7 defines it, which requires a cron schedule. */
-    public Optional<String> cronScheduledJob() {
-        return schedule.filter(ScheduleSpec::hasCron).flatMap(unused -> selector.exactJobName());
+    /** Returns the jobs that this rule names and schedules. They are expected to run even if they have no groups. */
+    public List<String> expectedJobs() {
+        return schedule.filter(spec -> !spec.isNever()).isPresent() ? selector.namedJobs() : List.of();
     }
 
     public boolean hasLimits() {

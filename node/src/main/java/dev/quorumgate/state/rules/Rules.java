@@ -2,19 +2,24 @@ package dev.quorumgate.state.rules;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.SelectorIndex;
 import dev.quorumgate.state.select.SelectorMatcher;
 import java.time.Duration;
-import java.util.BitSet;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -22,7 +27,8 @@ import java.util.stream.Stream;
  * The parsed rules document. The Raft log stores the parsed form, so that replicas do not depend on a YAML parser.
  * Immutable.
  *
- * <p>Each setting of a group comes from the first matching rule that sets it. The limits of all matching rules apply.
+ * <p>Each setting of a group comes from the first matching rule that sets it. Each alert label counts as a
+ * setting. The limits of all matching rules apply.
  */
 public final class Rules {
     public static final Rules NONE = new Rules("rules: []\n", List.of(), List.of());
@@ -42,17 +48,30 @@ public final class Rules {
     private final String text;
     private final List<Rule> rules;
     private final List<Grant> access;
+    private final SourceLines lines;
     private final SelectorIndex index;
-    private final BitSet allRules = new BitSet();
+    private final Map<String, SelectorIndex> grantsByUser = new HashMap<>();
     private final long hash;
     private final int programSize;
     private final Optional<Duration> shortestExpiry;
     private final boolean expiresSeries;
     private final boolean hasAggregation;
-    private final boolean hasLimits;
+    private final boolean sumsGauges;
+    private final boolean inheritsKeepPushTime;
+    private final List<Integer> limitedRules;
     private final boolean recordsRuns;
-    private final Set<String> cronScheduledJobs;
-    private final Set<String> expectedJobs;
+    private final SortedMap<String, List<Integer>> rulesByExpectedJob = new TreeMap<>();
+
+    /**
+     * A rule's schedule for one job, which must run even if it has no groups.
+     *
+     * @param selector the rule's selector, narrowed to that job
+     */
+    public record Expectation(int ruleIndex, GroupSelector selector) {}
+
+    public Rules(String text, List<Rule> rules, List<Grant> access) {
+        this(text, rules, access, SourceLines.UNKNOWN);
+    }
 
     /**
      * Creates a rules document.
@@ -60,36 +79,77 @@ public final class Rules {
      * @param text the source text as the operator wrote it
      * @param access the grants, or an empty list if access is unrestricted
      */
-    public Rules(String text, List<Rule> rules, List<Grant> access) {
+    public Rules(String text, List<Rule> rules, List<Grant> access, SourceLines lines) {
         this.text = text;
         this.rules = List.copyOf(rules);
         this.access = List.copyOf(access);
-        this.index =
-                SelectorIndex.forCandidates(rules.stream().map(Rule::selector).toList());
-        this.allRules.set(0, rules.size());
+        this.lines = lines;
+        this.index = new SelectorIndex(rules.stream().map(Rule::selector).toList());
+        indexGrants();
         this.hash = Hash64.of(text);
         this.programSize = selectors().mapToInt(GroupSelector::programSize).sum();
         this.shortestExpiry = rules.stream()
-                .flatMap(rule ->
-                        Stream.concat(rule.expiry().map(Rule.Expiry::ttl).stream(), rule.seriesExpiry().stream()))
+                .flatMap(rule -> Stream.concat(rule.expireAfter().stream(), rule.seriesExpiry().stream()))
                 .filter(ttl -> !ttl.isZero())
                 .min(Comparator.naturalOrder());
         this.expiresSeries =
                 rules.stream().flatMap(rule -> rule.seriesExpiry().stream()).anyMatch(ttl -> !ttl.isZero());
         this.hasAggregation =
                 rules.stream().flatMap(rule -> rule.aggregation().stream()).anyMatch(Aggregation::isEnabled);
-        this.hasLimits = rules.stream().anyMatch(Rule::hasLimits);
+        this.sumsGauges =
+                rules.stream().flatMap(rule -> rule.aggregation().stream()).anyMatch(Aggregation::sumsGauges);
+        this.inheritsKeepPushTime = rules.stream()
+                .anyMatch(rule ->
+                        rule.expireAfter().isPresent() != rule.keepPushTime().isPresent());
+        this.limitedRules = IntStream.range(0, rules.size())
+                .filter(i -> rules.get(i).hasLimits())
+                .boxed()
+                .toList();
         this.recordsRuns = rules.stream()
                 .anyMatch(rule ->
                         rule.failedWhen().isPresent() || rule.eachGroup().isPresent());
-        this.expectedJobs = Collections.unmodifiableSet(new TreeSet<>(
-                rules.stream().flatMap(rule -> rule.expectedJob().stream()).toList()));
-        this.cronScheduledJobs = Collections.unmodifiableSet(new TreeSet<>(
-                rules.stream().flatMap(rule -> rule.cronScheduledJob().stream()).toList()));
+        for (int i = 0; i < rules.size(); i++) {
+            for (String job : rules.get(i).expectedJobs()) {
+                rulesByExpectedJob
+                        .computeIfAbsent(job, any -> new ArrayList<>(1))
+                        .add(i);
+            }
+        }
+    }
+
+    private void indexGrants() {
+        List<GroupSelector> selectors = access.stream().map(Grant::selector).toList();
+        IntStream.range(0, access.size())
+                .boxed()
+                .collect(Collectors.groupingBy(i -> access.get(i).user()))
+                .forEach((user, positions) -> grantsByUser.put(
+                        user,
+                        new SelectorIndex(
+                                selectors,
+                                positions.stream().mapToInt(Integer::intValue).toArray())));
     }
 
     public String text() {
         return text;
+    }
+
+    public SourceLines lines() {
+        return lines;
+    }
+
+    /** Returns the index of the rules' selectors. */
+    public SelectorIndex index() {
+        return index;
+    }
+
+    /** Returns the index of the grants that name a user, whose positions refer to {@link #access}. */
+    public Optional<SelectorIndex> grantsOf(String user) {
+        return Optional.ofNullable(grantsByUser.get(user));
+    }
+
+    /** Returns whether clients without credentials have a grant of their own. */
+    public boolean admitsAnonymousClients() {
+        return grantsByUser.containsKey(Grant.ANONYMOUS);
     }
 
     public List<Rule> list() {
@@ -130,7 +190,12 @@ public final class Rules {
     }
 
     public boolean hasLimits() {
-        return hasLimits;
+        return !limitedRules.isEmpty();
+    }
+
+    /** Returns the indexes of the rules that have limits. */
+    public List<Integer> limitedRules() {
+        return limitedRules;
     }
 
     /** Returns whether any rule sets {@code failed_when} or {@code each_group}, which require runs to be recorded. */
@@ -138,14 +203,14 @@ public final class Rules {
         return recordsRuns;
     }
 
-    /** Returns the jobs that must run even if they have no groups. See {@link Rule#expectedJob}. */
+    /** Returns the sorted jobs that must run even if they have no groups. See {@link Rule#expectedJobs}. */
     public Set<String> expectedJobs() {
-        return expectedJobs;
+        return Collections.unmodifiableSet(rulesByExpectedJob.keySet());
     }
 
-    /** Returns the jobs that a rule with a cron schedule names exactly. See {@link Rule#cronScheduledJob}. */
-    public Set<String> cronScheduledJobs() {
-        return cronScheduledJobs;
+    /** Returns the rules that expect a job, even if an earlier rule overrides their schedule. */
+    public Stream<Rule> findRulesNaming(String job) {
+        return rulesByExpectedJob.getOrDefault(job, List.of()).stream().map(rules::get);
     }
 
     public List<FailureCondition> failureConditionsOf(GroupingKey key, SelectorMatcher matcher) {
@@ -161,8 +226,17 @@ public final class Rules {
     }
 
     public Optional<Rule.Expiry> expiryOf(GroupingKey key, SelectorMatcher matcher) {
-        return findSetting(key, Rule::expiry, matcher)
-                .filter(expiry -> !expiry.ttl().isZero());
+        int position = findRuleIndex(key, Rule::expireAfter, matcher);
+        Duration ttl =
+                position < 0 ? Duration.ZERO : rules.get(position).expireAfter().orElseThrow();
+        if (ttl.isZero()) {
+            return Optional.empty();
+        }
+        // Documents of older log formats always set both keys, and a second search would count more work.
+        Optional<Duration> keepPushTime = inheritsKeepPushTime
+                ? findSetting(key, Rule::keepPushTime, matcher)
+                : rules.get(position).keepPushTime();
+        return Optional.of(new Rule.Expiry(ttl, keepPushTime.orElseGet(() -> Rule.Expiry.defaultKeepPushTime(ttl))));
     }
 
     public Optional<Duration> seriesExpiryOf(GroupingKey key, SelectorMatcher matcher) {
@@ -198,12 +272,19 @@ public final class Rules {
 
     /** Returns whether any rule sums gauges. */
     public boolean sumsGauges() {
-        return rules.stream().flatMap(rule -> rule.aggregation().stream()).anyMatch(Aggregation::sumsGauges);
+        return sumsGauges;
     }
 
-    /** Returns the indexes of all rules that match a group. The state machine must not call this method. */
-    public BitSet findMatchingRules(GroupingKey key) {
-        return index.findMatches(key);
+    /** Returns a group's alert labels, sorted by name. Each comes from the first matching rule that sets it. */
+    public List<Label> labelsOf(GroupingKey key) {
+        Map<String, Label> labels = new TreeMap<>();
+        for (int i : index.findCandidates(key.labels())) {
+            Rule rule = rules.get(i);
+            if (rule.labels().isPresent() && rule.selector().matches(key)) {
+                rule.labels().get().forEach(label -> labels.putIfAbsent(label.name(), label));
+            }
+        }
+        return List.copyOf(labels.values());
     }
 
     /** Returns the index of the rule that determines a setting for a group, or -1 if no matching rule sets it. */
@@ -212,10 +293,7 @@ public final class Rules {
     }
 
     private int findRuleIndex(GroupingKey key, Function<Rule, ? extends Optional<?>> setting, SelectorMatcher matcher) {
-        // The work that the state machine counts is part of the log format, and includes the rules that do not match.
-        BitSet candidates =
-                matcher.equals(SelectorMatcher.DIRECT) && !rules.isEmpty() ? index.findCandidates(key) : allRules;
-        for (int i = candidates.nextSetBit(0); i >= 0; i = candidates.nextSetBit(i + 1)) {
+        for (int i : matcher.findCandidates(index, key)) {
             if (setting.apply(rules.get(i)).isPresent()
                     && matcher.matches(rules.get(i).selector(), key)) {
                 return i;
@@ -231,7 +309,7 @@ public final class Rules {
     }
 
     public boolean hasLimitsFor(GroupingKey key, SelectorMatcher matcher) {
-        return rules.stream().anyMatch(rule -> rule.hasLimits() && matcher.matches(rule.selector(), key));
+        return hasLimits() && findRuleIndex(key, rule -> Optional.of(rule).filter(Rule::hasLimits), matcher) >= 0;
     }
 
     /** Returns an error message if the grouping key is too long to match against the rules' regular expressions. */
@@ -264,19 +342,16 @@ public final class Rules {
         return rules + " " + access;
     }
 
-    /**
-     * Returns the indexes of the rules that schedule the job by its exact name, excluding rules that an earlier rule
-     * overrides.
-     */
-    public List<Integer> findScheduleRuleIndexes(String job) {
-        return IntStream.range(0, rules.size())
-                .filter(i -> rules.get(i).expectedJob().equals(Optional.of(job)))
-                .filter(i -> {
-                    GroupSelector selector = rules.get(i).selector();
-                    return !selector.matches(selector.commonKey())
-                            || findRuleIndex(selector.commonKey(), Rule::schedule) == i;
-                })
-                .boxed()
-                .toList();
+    /** Returns the schedules that expect a job, except those that an earlier rule overrides. */
+    public List<Expectation> findExpectations(String job) {
+        List<Expectation> expectations = new ArrayList<>();
+        for (int i : rulesByExpectedJob.getOrDefault(job, List.of())) {
+            GroupSelector selector = rules.get(i).selector().narrowToJob(job);
+            GroupingKey key = selector.commonKey();
+            if (!selector.matches(key) || findRuleIndex(key, Rule::schedule) == i) {
+                expectations.add(new Expectation(i, selector));
+            }
+        }
+        return expectations;
     }
 }

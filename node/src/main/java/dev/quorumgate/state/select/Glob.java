@@ -2,6 +2,7 @@ package dev.quorumgate.state.select;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Literal text with wildcards, which stands for one alternative of a pattern. Immutable.
@@ -25,6 +26,17 @@ final class Glob {
     private final int[] gaps;
 
     private final boolean isExact;
+
+    private Glob(String[] literals) {
+        this.literals = literals;
+        this.gaps = new int[literals.length];
+        this.isExact = true;
+    }
+
+    /** Returns a glob for any text, even with surrogate pairs. */
+    static Glob ofLiteral(String text) {
+        return new Glob(new String[] {text});
+    }
 
     Glob(String source) {
         List<String> parts = new ArrayList<>();
@@ -73,5 +85,19 @@ final class Glob {
             position = found + literals[i].length();
         }
         return position + gaps[last] + literals[last].length() <= value.length();
+    }
+
+    /** Returns the text that every matching value starts with. */
+    String prefix() {
+        return literals[0];
+    }
+
+    /** Returns whether the glob has no wildcard, and so matches only its {@link #prefix}. */
+    boolean isLiteral() {
+        return literals.length == 1;
+    }
+
+    int length() {
+        return Stream.of(literals).mapToInt(String::length).sum();
     }
 }

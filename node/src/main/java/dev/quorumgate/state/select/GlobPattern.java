@@ -12,7 +12,8 @@ import java.util.regex.Pattern;
  * most values for {@code host-[0-9]+}. Immutable.
  *
  * <p>A verdict other than {@link Verdict#UNDECIDED} must equal RE2J's result, even where RE2J is wrong. Otherwise,
- * members of different versions would diverge.
+ * members of different versions would diverge. From log format 13 on, the globs themselves are part of the format,
+ * because they determine which rules the state machine tests, and which jobs a rule declares.
  */
 final class GlobPattern {
     /** The result of the string comparisons. */
@@ -43,6 +44,16 @@ final class GlobPattern {
         this.ignoresCase = pattern.startsWith(IGNORE_CASE);
         this.globs = new Translator(pattern.substring(ignoresCase ? IGNORE_CASE.length() : 0), ignoresCase)
                 .translate().stream().distinct().map(Glob::new).toArray(Glob[]::new);
+    }
+
+    /** Returns globs of which each matching value matches at least one. */
+    List<Glob> alternatives() {
+        return ignoresCase ? List.of(new Glob(UNKNOWN.get(0))) : List.of(globs);
+    }
+
+    /** Returns whether {@link #test} decides every value. */
+    boolean isExact() {
+        return alternatives().stream().allMatch(Glob::isExact);
     }
 
     Verdict test(String value) {

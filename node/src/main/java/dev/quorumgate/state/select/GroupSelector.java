@@ -118,6 +118,35 @@ public final class GroupSelector {
                 .findFirst();
     }
 
+    /** Returns the jobs that the selector spells out, as {@code job="a"} and {@code job=~"a|b"} do. */
+    public List<String> namedJobs() {
+        Optional<String> exact = exactJobName();
+        if (exact.isPresent()) {
+            return List.of(exact.get());
+        }
+        List<LabelMatcher> onJob =
+                matchers.stream().filter(GroupSelector::isOnJob).toList();
+        return onJob.stream()
+                .flatMap(matcher -> matcher.literalValues().stream())
+                .distinct()
+                .filter(job -> !job.isEmpty() && onJob.stream().allMatch(matcher -> matcher.matches(job)))
+                .toList();
+    }
+
+    /** Returns the selector for one of the {@link #namedJobs}, which it then names exactly. */
+    public GroupSelector narrowToJob(String job) {
+        return exactJobName().isPresent()
+                ? this
+                : new GroupSelector(matchers.stream()
+                        .map(matcher -> isOnJob(matcher) ? matcher.narrowTo(job) : matcher)
+                        .distinct()
+                        .toList());
+    }
+
+    private static boolean isOnJob(LabelMatcher matcher) {
+        return matcher.name().equals(GroupingKey.JOB);
+    }
+
     /** Returns the labels that all selected groups share. The selector must name an exact job. */
     public GroupingKey commonKey() {
         Map<String, String> labels = new TreeMap<>();

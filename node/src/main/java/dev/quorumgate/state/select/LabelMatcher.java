@@ -29,6 +29,9 @@ public final class LabelMatcher {
      */
     static final int PROGRAM_SIZE_MAX = 1000;
 
+    private static final long UNICODE_CLASS_SIZE = 100;
+    private static final long GLOB_SIZE = 3;
+
     private static final java.util.regex.Pattern IGNORES_CASE = java.util.regex.Pattern.compile("\\(\\?[imsU-]*i");
 
     /** Matches a non-ASCII character, or an escape that may denote one: {@code \x{e4}}, {@code \344}, {@code \pL}. */
@@ -64,7 +67,11 @@ public final class LabelMatcher {
     private final String name;
     private final Operator operator;
     private final String value;
+
+    /** The compiled pattern, unless the globs decide every value. */
     private final Optional<Pattern> pattern;
+
+    private final int programSize;
     private final @Nullable GlobPattern globs;
     private final int hash;
 
@@ -80,8 +87,10 @@ public final class LabelMatcher {
         this.name = name;
         this.operator = operator;
         this.value = value;
-        this.pattern = pattern;
-        this.globs = pattern.isPresent() ? new GlobPattern(value) : null;
+        GlobPattern translated = pattern.isPresent() ? new GlobPattern(value) : null;
+        this.globs = translated;
+        this.pattern = translated != null && translated.isExact() ? Optional.empty() : pattern;
+        this.programSize = pattern.map(Pattern::programSize).orElse(0);
         this.hash = Objects.hash(name, operator, value);
     }
 
@@ -151,7 +160,41 @@ public final class LabelMatcher {
 
     /** Returns the number of instructions of the compiled pattern; 0 without a pattern. */
     public int programSize() {
-        return pattern.map(Pattern::programSize).orElse(0);
+        return programSize;
+    }
+
+    /** Returns the memory that the pattern takes, in units of about 50 bytes. */
+    public long estimatePatternSize() {
+        if (pattern.isPresent()) {
+            return programSize + value.length() + UNICODE_CLASS_SIZE * PatternExpansion.countUnicodeClasses(value);
+        }
+        return globs == null
+                ? 0
+                : globs.alternatives().stream()
+                        .mapToLong(glob -> GLOB_SIZE + glob.length() / 50)
+                        .sum();
+    }
+
+    /** Returns globs of which each accepted value matches at least one, or none if the matcher is a negation. */
+    List<Glob> alternatives() {
+        return switch (operator) {
+            case EQUAL -> List.of(Glob.ofLiteral(value));
+            case MATCHES -> Objects.requireNonNull(globs).alternatives();
+            case NOT_EQUAL, NOT_MATCHES -> List.of();
+        };
+    }
+
+    /** Returns all values that the matcher accepts if it spells them out, as {@code a|b} does, and otherwise none. */
+    public List<String> literalValues() {
+        List<Glob> alternatives = alternatives();
+        return alternatives.stream().allMatch(Glob::isLiteral)
+                ? alternatives.stream().map(Glob::prefix).toList()
+                : List.of();
+    }
+
+    /** Returns a matcher for one value of the same label. */
+    LabelMatcher narrowTo(String literal) {
+        return new LabelMatcher(name, Operator.EQUAL, literal, Optional.empty());
     }
 
     @Override
@@ -178,8 +221,9 @@ public final class LabelMatcher {
         if (!name.equals(other.name)) {
             return false;
         }
-        if (other.operator == Operator.EQUAL) {
-            return matches(other.value);
+        List<String> values = other.literalValues();
+        if (!values.isEmpty()) {
+            return values.stream().allMatch(this::matches);
         }
         if (operator == Operator.MATCHES
                 && other.operator == Operator.MATCHES

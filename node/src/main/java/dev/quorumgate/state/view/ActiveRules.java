@@ -8,7 +8,7 @@ import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.SelectorMatcher;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -25,10 +25,16 @@ import org.jspecify.annotations.Nullable;
  * @param scheduledSince when each rule's schedule took effect, in Unix nanoseconds, or empty if no rule has a schedule
  * @param usage the usage of each rule in order, or zero for a rule without limits. Derived data, excluded from the
  *     state hash
+ * @param hash the rules' contribution to the state hash, or 0 if the cluster never had rules. Derived data, which every
+ *     log entry needs
  */
 public record ActiveRules(
-        Rules document, long version, ExpiryClock clock, List<Long> scheduledSince, List<Usage> usage) {
+        Rules document, long version, ExpiryClock clock, List<Long> scheduledSince, List<Usage> usage, long hash) {
     static final ActiveRules NONE = new ActiveRules(Rules.NONE, 0, ExpiryClock.NOT_STARTED, List.of(), List.of());
+
+    public ActiveRules(Rules document, long version, ExpiryClock clock, List<Long> scheduledSince, List<Usage> usage) {
+        this(document, version, clock, scheduledSince, usage, computeHash(document, version, clock, scheduledSince));
+    }
 
     /** The number of groups and series that count against a rule's limits. */
     public record Usage(long groups, long series) {
@@ -79,7 +85,7 @@ public record ActiveRules(
     }
 
     public ActiveRules with(List<Usage> counted) {
-        return new ActiveRules(document, version, clock, scheduledSince, counted);
+        return new ActiveRules(document, version, clock, scheduledSince, counted, hash);
     }
 
     public ActiveRules advanceClock(long nanos) {
@@ -139,30 +145,34 @@ public record ActiveRules(
 
     /** Returns a copy whose usage reflects a change in a group's size. */
     public ActiveRules withUsageChange(GroupingKey key, Usage change, SelectorMatcher matcher) {
-        return document.hasLimits() ? with(applyUsageChange(document.list(), usage, key, change, matcher)) : this;
+        return document.hasLimits()
+                ? with(applyUsageChange(document, usage.size(), usage, key, change, matcher))
+                : this;
     }
 
     /**
-     * Returns the usage after a change in a group's size. Only the usage of {@code rules} is updated, which must be a
-     * prefix of the document's rules.
+     * Returns the usage after a change in a group's size. Only the first {@code ruleCount} rules are updated.
      */
     static List<Usage> applyUsageChange(
-            List<Rule> rules, List<Usage> usage, GroupingKey key, Usage change, SelectorMatcher matcher) {
-        List<Usage> next = new ArrayList<>(usage);
-        for (int i = 0; i < rules.size(); i++) {
-            if (rules.get(i).hasLimits() && matcher.matches(rules.get(i).selector(), key)) {
-                next.set(i, next.get(i).plus(change));
+            Rules document, int ruleCount, List<Usage> usage, GroupingKey key, Usage change, SelectorMatcher matcher) {
+        Usage[] next = null;
+        for (int i : matcher.findCandidates(document.index(), key)) {
+            Rule rule = document.list().get(i);
+            if (i < ruleCount && rule.hasLimits() && matcher.matches(rule.selector(), key)) {
+                next = next == null ? usage.toArray(Usage[]::new) : next;
+                next[i] = next[i].plus(change);
             }
         }
-        return next;
+        return next == null ? usage : Collections.unmodifiableList(Arrays.asList(next));
     }
 
     /**
      * Returns a refusal for the first group or series count that has grown beyond a rule's limit, or null if there is
      * none.
      */
+    @SuppressWarnings("ReferenceEquality") // most pushes change no usage
     public @Nullable Refusal checkLimits(ActiveRules before, LongSupplier seriesOfGroup) {
-        for (int i = 0; i < usage.size(); i++) {
+        for (int i : usage == before.usage ? List.<Integer>of() : document.limitedRules()) {
             StoreLimits limits = document.list().get(i).limits();
             Usage old = before.usage.get(i);
             Usage current = usage.get(i);
@@ -189,8 +199,7 @@ public record ActiveRules(
         return "rule " + (position + 1) + " " + document.list().get(position).selector();
     }
 
-    /** Returns the rules' contribution to the state hash, or 0 if the cluster never had rules. */
-    public long hash() {
+    private static long computeHash(Rules document, long version, ExpiryClock clock, List<Long> scheduledSince) {
         long hash = Hash64.mix(Hash64.mix(Hash64.mix(document.hash(), version), clock.startNanos()), clock.nowNanos());
         for (long since : scheduledSince) {
             hash = Hash64.mix(hash, since);

@@ -90,7 +90,7 @@ public record Backlog(
             return new RuleChange(
                     id,
                     document,
-                    ActiveRules.applyUsageChange(document.list().subList(0, countedRules), usage, key, change, matcher),
+                    ActiveRules.applyUsageChange(document, countedRules, usage, key, change, matcher),
                     ruleIndex,
                     nextKey);
         }

@@ -4,6 +4,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.LabelMatcher;
 import dev.quorumgate.state.select.Selection;
+import dev.quorumgate.state.select.SelectorIndex;
 import dev.quorumgate.state.select.SelectorMatcher;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,10 +22,22 @@ public final class MeteredSelectorMatcher implements SelectorMatcher {
 
     private final EntryWorkLimiter work;
     private final Map<LabelMatcher, Map<String, Boolean>> matchCache = new HashMap<>();
+    private final boolean usesIndex;
     private int cacheSize;
 
-    public MeteredSelectorMatcher(EntryWorkLimiter work) {
+    /**
+     * Creates a matcher.
+     *
+     * @param usesIndex false to test, and so to count, every selector of a list
+     */
+    public MeteredSelectorMatcher(EntryWorkLimiter work, boolean usesIndex) {
         this.work = work;
+        this.usesIndex = usesIndex;
+    }
+
+    @Override
+    public int[] findCandidates(SelectorIndex index, GroupingKey key) {
+        return usesIndex ? index.findCandidates(key.labels()) : index.all();
     }
 
     @Override

@@ -68,6 +68,8 @@ final class FormatConstants {
             // Used only before a command is appended to the log, or by reads.
             "BytesCache",
             "ExportCommands",
+            "LabelMatcher.GLOB_SIZE",
+            "LabelMatcher.UNICODE_CLASS_SIZE",
             "ReservedNameRewriter",
             "PushCommands",
             "PushSizeCheck",
@@ -77,12 +79,12 @@ final class FormatConstants {
             "RunHistory.RecordedWarning.STALE_AFTER_NANOS",
             "Selection.STRING_SPEEDUP",
             "SelectorBuilder",
-            "SelectorIndex",
             "SelectorParser",
             "SeriesChangeBuilder",
-            // Shortcuts with the same results as RE2J.
+
+            // The markers of wildcards, which any other lone surrogates could replace.
             "Glob",
-            "GlobPattern",
+            "GlobPattern.UNKNOWN",
             // Enums whose names are not stored.
             "Command.Scope",
             "Command.SeriesAction",

@@ -82,7 +82,7 @@ class DeletedRunsTest {
 
     @Test
     void deletionBySelectorEndsScheduleAndRevivesNoResolvedFailure() throws IOException {
-        server.applyRules("rules: [{match: 'job=~\"a|b\"', expected_every: 1h}]");
+        server.applyRules("rules: [{match: 'job=~\"a.*\"', expected_every: 1h}]");
         ping("9H", "/build/1/1");
         ping("8H", "/build/2/0");
 

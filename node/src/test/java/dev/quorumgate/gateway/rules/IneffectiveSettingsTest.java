@@ -8,6 +8,7 @@ import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.view.StateView;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -67,7 +68,7 @@ class IneffectiveSettingsTest {
         StateView large = TestReplica.viewWith(List.of(TestRules.put(TestPushes.key("a"), series)));
         String rules = "rules:\n" + "- {match: '{}', failed_when: 'm{pat=\"a\"} > 0'}\n".repeat(200);
 
-        assertThat(IneffectiveSettings.findWarnings(RulesParser.parse(rules), large))
+        assertThat(IneffectiveSettings.findWarnings(RulesParser.parse(rules), any -> true, Optional.of(large)))
                 .hasSize(200)
                 .allMatch(warning -> warning.matches(".*none of the first \\d\\d series.*\"path\"\\?"));
     }
@@ -80,7 +81,7 @@ class IneffectiveSettingsTest {
                 access: [{user: a, match: 'job="etl",team!="b"', may: push}]
                 """.formatted(job, label);
 
-        assertThat(IneffectiveSettings.findWarnings(RulesParser.parse(rules), view))
+        assertThat(IneffectiveSettings.findWarnings(RulesParser.parse(rules), any -> true, Optional.of(view)))
                 .hasSize(count)
                 .allMatch(warning -> warning.contains("leaves out team, so the groups of user \"a\" share a check"));
     }
@@ -90,13 +91,14 @@ class IneffectiveSettingsTest {
         String rules =
                 "{rules: [{match: '{}', aggregate: true, drop_labels: team}], access: [{user: a, match: 'team=\"a\"', may: push}]}";
 
-        assertThat(IneffectiveSettings.findWarnings(RulesParser.parse(rules), view))
+        assertThat(IneffectiveSettings.findWarnings(RulesParser.parse(rules), any -> true, Optional.of(view)))
                 .singleElement()
                 .asString()
                 .contains("user \"a\" adds to totals outside");
         assertThat(IneffectiveSettings.findWarnings(
                         RulesParser.parse(rules.replace("'{}'", "'job=\"web\"'").replace("team=", "job=\"etl\",team=")),
-                        view))
+                        any -> true,
+                        Optional.of(view)))
                 .isEmpty();
     }
 
@@ -117,6 +119,6 @@ class IneffectiveSettingsTest {
 
     private List<String> warnings(String settings) throws InvalidRulesException {
         return IneffectiveSettings.findWarnings(
-                RulesParser.parse("rules: [{match: 'zone=\"eu\"', " + settings + "}]"), view);
+                RulesParser.parse("rules: [{match: 'zone=\"eu\"', " + settings + "}]"), any -> true, Optional.of(view));
     }
 }

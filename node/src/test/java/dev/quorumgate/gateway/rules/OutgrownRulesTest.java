@@ -4,7 +4,10 @@ import static dev.quorumgate.state.apply.TestPushes.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.gateway.query.SearchQuery;
+import dev.quorumgate.http.pages.view.PageData;
 import dev.quorumgate.http.pages.view.RulesPage;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestReplica;
@@ -15,8 +18,8 @@ import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.ActiveRules;
 import java.time.Instant;
-import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -66,8 +69,10 @@ class OutgrownRulesTest {
     }
 
     @Test
-    void rulesPageCountsGroups() throws SelectorTooExpensiveException {
-        assertThat(RulesPage.of(replica.view(), Permissions.ALL, Optional.empty())
+    void rulesPageCountsGroups() throws InvalidParameterException, SelectorTooExpensiveException {
+        ClusterView members = ClusterView.of(SampleReport.MEMBERS, Stream.empty());
+
+        assertThat(RulesPage.of(PageData.of(replica.view(), members, Permissions.ALL, Instant.now()), "", 0, 0)
                         .rows())
                 .extracting(RulesPage.Row::groupCount)
                 .containsExactly(0, GROUPS);

@@ -3,6 +3,8 @@ package dev.quorumgate.gateway.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.storage.codec.RulesCodec;
@@ -29,7 +31,6 @@ class RulesParserTest {
             rules: [{match: '{}', expire_after: 3600}]     | 1:37: expire_after: expected a duration
             rules: [{match: '{}', expire_after: 0s}]       | 1:37: expire_after: expected a duration
             rules: [{match: '{}', max_series: 1.000}]      | 1:35: max_series: expected a whole number
-            rules: [{match: '{}', keep_push_time: 1h}]     | 1:23: keep_push_time: this key needs expire_after
             rules: [{match: '{}', gauges: sum}]            | 1:23: gauges: this key needs 'aggregate: true'
             rules: [{match: '{}', schedule: '0 3 * *'}]    | 1:33: schedule: expected five fields
             rules: [{match: '{}', schedule: '0 0 30 2 *'}] | 1:33: schedule: this day does not occur
@@ -63,9 +64,7 @@ class RulesParserTest {
     @CsvSource({"90s, PT90S, P1D", "1.5h, PT90M, P1D", "1d12h, PT36H, PT36H", "2w1d, P15D, P15D"})
     void parsesDurations(String text, Duration expireAfter, Duration keepPushTime) throws InvalidRulesException {
         assertThat(RulesParser.parse("rules: [{match: '{}', expire_after: " + text + "}]")
-                        .list()
-                        .get(0)
-                        .expiry())
+                        .expiryOf(GroupingKey.ofJob("a")))
                 .contains(new Rule.Expiry(expireAfter, keepPushTime));
     }
 
@@ -83,24 +82,61 @@ class RulesParserTest {
 
     @Test
     void rejectsOversizedDocuments() {
-        assertThatThrownBy(() -> RulesParser.parse("#".repeat(70_000))).hasMessageContaining("65536 bytes");
-        assertThatThrownBy(() -> RulesParser.parse("rules:\n" + "- {match: '{}', max_groups: 1}\n".repeat(201)))
-                .hasMessageContaining("at most 200");
+        assertThatThrownBy(() -> RulesParser.parse("#".repeat(4_200_000))).hasMessageContaining("4194304 bytes");
+        assertThatThrownBy(() -> RulesParser.parse("rules:\n" + "- {}\n".repeat(10_001)))
+                .hasMessageContaining("at most 10000 entries, got 10001");
+        assertThatThrownBy(() -> RulesParser.parse("access:\n" + "- {}\n".repeat(2001)))
+                .hasMessageContaining("at most 2000 entries");
+        assertThatThrownBy(() -> RulesParser.parse("rules:\n" + "- {match: 'job!=\"a\"', grace: 1h}\n".repeat(1001)))
+                .hasMessageContaining("more than 1000 rules and access entries may apply to one push");
         assertThatThrownBy(
                         () -> RulesParser.parse("rules:\n" + "- {match: 'job=~\"a{900}\"', max_groups: 1}\n".repeat(6)))
                 .hasMessageContaining("too large in total");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            rules:  | - {match: '{}', max_groups: 1}            | 201  | at most 200 entries
+            access: | - {user: a, may: push}                    | 201  | at most 200 entries
+            rules: []  | `# 345678901234567890`                 | 4000 | more than 65536 bytes
+            access: | - {user: (anonymous), may: push}          | 1    | (anonymous) is not possible
+            rules:  | - {match: '{}', keep_push_time: 1h}       | 1    | needs expire_after in the same rule
+            """)
+    void keepsOldLimitsWhileMemberIsOld(String head, String line, int count, String message)
+            throws InvalidRulesException {
+        String text = head + "\n" + (line + "\n").repeat(count);
+
+        assertThat(RulesParser.parse(text).text()).isEqualTo(text);
+        assertThatThrownBy(() -> RulesParser.parse(text, LogFormat.CORRECTED_COUNTS))
+                .hasMessageContaining(message + " while a member runs 0.6.0");
+    }
+
+    @Test
+    void keepPushTimeComesFromFirstRuleThatSetsIt() throws InvalidRulesException {
+        String text =
+                "rules: [{match: 'job=\"a\"', expire_after: 1h}, {match: '{}', expire_after: 2h, keep_push_time: 9d}]";
+        Rules rules = RulesParser.parse(text);
+        Rules ofFormat12 = RulesParser.parse(text, LogFormat.CORRECTED_COUNTS);
+
+        assertThat(rules.expiryOf(GroupingKey.ofJob("a")))
+                .contains(new Rule.Expiry(Duration.ofHours(1), Duration.ofDays(9)));
+        assertThat(RulesCodec.decode(RulesCodec.encode(rules))).isEqualTo(rules);
+        // A member of the previous release must decide the same, and so must get no new field.
+        assertThat(ofFormat12.expiryOf(GroupingKey.ofJob("a")))
+                .contains(new Rule.Expiry(Duration.ofHours(1), Duration.ofDays(1)));
+        assertThat(RulesCodec.encode(ofFormat12).toString()).doesNotContain("sole_", "_lines");
+    }
+
     @Test
     void limitsWhatAliasesRepeat() throws InvalidRulesException {
-        String schedule = "rules:\n- {match: '{}', schedule: &s '" + "1,".repeat(5000) + "1 * * * *'}\n";
+        String schedule = "rules:\n- {match: '{}', schedule: &s '" + "1,".repeat(20_000) + "1 * * * *'}\n";
         String alias = "- {match: '{}', schedule: *s}\n";
 
-        assertThat(RulesParser.parse(schedule + alias.repeat(26)).list()).hasSize(27);
-        assertThatThrownBy(() -> RulesParser.parse(schedule + alias.repeat(27)))
-                .hasMessageStartingWith("29:27: the aliases up to here repeat more than 262144 characters");
-        assertThatThrownBy(() ->
-                        RulesParser.parse("a: &a ''\nb: &b [" + "*a,".repeat(500) + "]\nc: [" + "*b,".repeat(40) + "]"))
+        assertThat(RulesParser.parse(schedule + alias.repeat(2)).list()).hasSize(3);
+        assertThatThrownBy(() -> RulesParser.parse(schedule + alias.repeat(53)))
+                .hasMessageStartingWith("55:27: the aliases up to here repeat more than 2097152 characters");
+        assertThatThrownBy(() -> RulesParser.parse(
+                        "a: &a ''\nb: &b [" + "*a,".repeat(500) + "]\nc: [" + "*b,".repeat(300) + "]"))
                 .hasMessageContaining("the aliases up to here repeat");
         assertThat(RulesParser.parse("rules:\n- {match: '{}', labels: &l {team: a}}\n"
                                 + "- {match: '{}', labels: *l}\n".repeat(199))
@@ -114,7 +150,7 @@ class RulesParserTest {
     @ValueSource(strings = {"x{990}", "\\pL\\pL\\pL\\pL"})
     void limitsPatternsOfConditions(String pattern) throws InvalidRulesException {
         String rules = "rules:\n- {match: '{}', failed_when: &c 'a{b=~`%s`} > 0'}\n"
-                + "- {match: '{}', failed_when: [*c, *c, *c]}\n".repeat(199);
+                + "- {match: '{}', failed_when: [*c, *c, *c, *c]}\n".repeat(199);
 
         assertThat(RulesParser.parse(rules.replace("%s", "(failed|aborted|timeout)-.*"))
                         .list())
@@ -127,9 +163,9 @@ class RulesParserTest {
     void storedDocumentBeyondLimitsOpens() throws InvalidRulesException {
         String rule = "- {match: '{}', failed_when: 'a{b=~`x{990}`} > 0'}\n";
         Rules stored = new Rules(
-                "rules:\n" + rule.repeat(110),
+                "rules:\n" + rule.repeat(210),
                 Collections.nCopies(
-                        110, RulesParser.parse("rules:\n" + rule).list().get(0)),
+                        210, RulesParser.parse("rules:\n" + rule).list().get(0)),
                 List.of());
 
         assertThatThrownBy(() -> RulesParser.parse(stored.text())).hasMessageContaining("too large in total");

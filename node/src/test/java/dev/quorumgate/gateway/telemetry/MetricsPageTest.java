@@ -103,6 +103,7 @@ class MetricsPageTest {
             registerClusterMetrics(metrics);
             metrics.recordRequest(200, "push", "put");
             metrics.observePush("put", 1, 1);
+            metrics.recordAnonymousPush("a");
             return Stream.concat(
                             metrics.collect().stream(),
                             Stream.of(metrics.buildStalenessGauge(false), metrics.buildWebInfoGauge("/")))

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.cluster.log.StoreFullException;
+import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.common.tls.TestCa;
 import dev.quorumgate.http.Bytes;
@@ -256,6 +257,23 @@ class OtlpGrpcTest {
         assertThat(server.post("/v1/metrics", "{}", "Content-Type: application/json")
                         .text())
                 .isEqualTo("{\"message\":\"Unauthorized\"}");
+    }
+
+    @Test
+    void exportWithoutPasswordHasOnlyTheAnonymousGrant() throws IOException {
+        TestServer server =
+                startServer(TestServer.builder().webConfig(Files.writeString(directory.resolve("web.yml"), USERS)));
+        server.applyRules("access: [{user: (anonymous), match: '{job=\"etl\"}', may: push}, {user: '*', may: admin}]");
+        var stub = newStub(InsecureChannelCredentials.create());
+
+        assertThatThrownBy(() -> stub.export(request(resource("service.name=other", gauge("g", 1)))))
+                .hasMessageStartingWith("UNAUTHENTICATED");
+        assertThat(server.refusals.entries()).extracting(RefusedPush::status).containsExactly(401);
+        assertThatThrownBy(() -> withBasicAuth("alice:wrong", stub).export(ROWS))
+                .hasMessageStartingWith("UNAUTHENTICATED");
+        assertThat(server.log.latestView().byKey().size()).isZero();
+        stub.export(ROWS);
+        assertThat(server.log.latestView().byKey().size()).isOne();
     }
 
     @Test

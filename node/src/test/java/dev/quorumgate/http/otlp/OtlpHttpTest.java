@@ -38,6 +38,7 @@ import io.opentelemetry.proto.metrics.v1.Metric;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -231,7 +232,7 @@ class OtlpHttpTest {
                         "rules: [{match: 'env=\"a\"', resource_labels: env, aggregate: true, drop_labels: session.id}]")
                 .rules();
 
-        assertThat(IneffectiveSettings.findWarnings(rules, StateView.EMPTY))
+        assertThat(IneffectiveSettings.findWarnings(rules, any -> true, Optional.of(StateView.EMPTY)))
                 .anyMatch(warning -> warning.contains("match only the job"))
                 .anyMatch(warning -> warning.contains("session_id"));
     }
@@ -242,7 +243,7 @@ class OtlpHttpTest {
         Rules rules = TestRules.set("rules: [{match: '{}', run_labels: [host_name, host.name]}]")
                 .rules();
 
-        assertThat(IneffectiveSettings.findWarnings(rules, server.log.latestView()))
+        assertThat(IneffectiveSettings.findWarnings(rules, any -> true, Optional.of(server.log.latestView())))
                 .singleElement()
                 .asString()
                 .contains("names the label \"host.name\"", "did you mean \"host_name\"?");

@@ -75,7 +75,7 @@ class JobPageTest {
             scene.backdate(i + "H").get("/ping/job/a/instance/flaky/" + i % 2);
             server.get("/ping/job/a/instance/" + (i > 4 ? "silent" : "good") + "/0");
         }
-        assertThat(fetchJobPage("a")).contains(">flaky</span>", "rules#rule-1", "by default");
+        assertThat(fetchJobPage("a")).contains(">flaky</span>", "rules?rule=1#rule-1", "by default");
 
         for (int i = 0; i < 100; i++) {
             server.get("/ping/job/a/instance/web-" + i + "/0");

@@ -45,8 +45,7 @@ class WebConfigReaderTest {
                         "a secret for an alias",
                         "a: *hunter2",
                         "1:4: this is not valid YAML: a value that starts with *"),
-                arguments(
-                        "too many values", "a: [" + "b,".repeat(50_000) + "]", "1:99999: the file has more than 50000"),
+                arguments("too many values", "a: [" + "b,".repeat(50_000) + "]", "1:99999: there are more than 50000"),
                 arguments("nested deeply", "[".repeat(5000), "1:1: this is not valid YAML: it is too large or nested"),
                 arguments(
                         "a key",

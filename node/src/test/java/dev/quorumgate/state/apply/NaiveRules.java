@@ -163,8 +163,14 @@ final class NaiveRules {
     private void expire(GroupingKey key) {
         StoredGroup group = groups.get(key);
         Rule.Expiry expiry = matchingRules(key)
-                .flatMap(rule -> rule.expiry().stream())
+                .flatMap(rule -> rule.expireAfter().stream())
                 .findFirst()
+                .map(ttl -> new Rule.Expiry(
+                        ttl,
+                        matchingRules(key)
+                                .flatMap(rule -> rule.keepPushTime().stream())
+                                .findFirst()
+                                .orElse(Rule.Expiry.defaultKeepPushTime(ttl))))
                 .orElse(null);
         if (group == null
                 || expiry == null

@@ -1,16 +1,20 @@
 package dev.quorumgate.state.select;
 
 import static dev.quorumgate.state.apply.TestPushes.key;
-import static dev.quorumgate.state.select.LabelMatcher.Operator.MATCHES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.delta.EntryFormat;
+import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -32,8 +36,7 @@ class SelectorIndexTest {
             List<GroupSelector> selectors = Stream.generate(() -> randomSelector(random))
                     .limit(random.nextInt(200))
                     .toList();
-            SelectorIndex lazy = SelectorIndex.forCandidates(selectors);
-            SelectorIndex eager = SelectorIndex.forAllMatches(selectors);
+            SelectorIndex index = new SelectorIndex(selectors);
             for (int i = 0; i < 100; i++) {
                 GroupingKey key = key(
                         pick(random, VALUES.subList(1, VALUES.size())),
@@ -41,14 +44,12 @@ class SelectorIndexTest {
                         pick(random, VALUES),
                         pick(random, List.of("b", "c", "d", "e")),
                         pick(random, VALUES));
-                BitSet expected = new BitSet();
-                IntStream.range(0, selectors.size())
+                int[] expected = IntStream.range(0, selectors.size())
                         .filter(position -> Selectors.matches(selectors.get(position), key))
-                        .forEach(expected::set);
+                        .toArray();
 
-                assertThat(List.of(lazy.findMatches(key), eager.findMatches(key)))
-                        .as("seed %d, %s", seed, key)
-                        .containsOnly(expected);
+                assertThat(index.findMatches(key)).as("seed %d, %s", seed, key).isEqualTo(expected);
+                assertThat(index.boundCost(any -> 1)).isGreaterThanOrEqualTo(index.findCandidates(key.labels()).length);
             }
         }
     }
@@ -60,8 +61,7 @@ class SelectorIndexTest {
                         .mapToObj(i -> "- {match: '" + label + "=~\"t" + i + "-[0-9]+\"', grace: 1h}\n")
                         .collect(Collectors.joining("", "rules:\n", "")))
                 .rules();
-        // More values than the index caches.
-        for (int i = 0; i < 3000; i++) {
+        for (int i = 0; i < 200; i++) {
             String value = "t" + i % 200 + "-" + i;
             List<Rule> met = new ArrayList<>();
 
@@ -75,16 +75,35 @@ class SelectorIndexTest {
         }
     }
 
-    /** The state machine's matcher counts work for each rule, and replaying a log must count the same. */
     @Test
-    void otherMatchersMeetAllEarlierRules() {
-        Rules rules = TestRules.set("rules:\n" + "- {match: 'job=~\"a.*\"', grace: 1h}\n".repeat(20))
+    void filesSelectorUnderItsRarestMatcher() {
+        Rules rules = TestRules.set(IntStream.range(0, 200)
+                        .mapToObj(i -> "- {match: '{job=\"backup\", host=~\"h" + i + "|k" + i + "\"}', grace: 1h}\n")
+                        .collect(Collectors.joining("", "rules:\n", "")))
                 .rules();
-        List<GroupSelector> met = new ArrayList<>();
 
-        rules.findSetting(key("b"), Rule::grace, (selector, key) -> met.add(selector) && selector.matches(key));
+        assertThat(rules.index().findCandidates(key("backup", "host", "k7").labels()))
+                .containsExactly(7);
+    }
 
-        assertThat(met).hasSize(20).containsOnly(Selectors.of(List.of(Selectors.matcher("job", MATCHES, "a.*"))));
+    /** Replaying a log must count the same work as the version that wrote it. */
+    @Test
+    void entriesOfFormat12MeetAllRules() {
+        SelectorIndex index = TestRules.set("rules:\n" + "- {match: 'job=~\"a.*\"', grace: 1h}\n".repeat(20))
+                .rules()
+                .index();
+
+        assertThat(matcherOf(LogFormat.CORRECTED_COUNTS).findCandidates(index, key("b")))
+                .hasSize(20);
+        assertThat(matcherOf(LogFormat.LASTING_RUNS).findCandidates(index, key("b")))
+                .isEmpty();
+    }
+
+    private static SelectorMatcher matcherOf(int format) {
+        return new GroupsDelta(
+                        StateView.EMPTY,
+                        EntryFormat.of(StateView.EMPTY, new Batch(1, 0, List.of(), format, OptionalLong.empty())))
+                .matcher();
     }
 
     private static GroupSelector randomSelector(Random random) {

@@ -8,6 +8,7 @@ import dev.quorumgate.gateway.rules.InvalidRulesException;
 import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.proto.admin.DiagnoseReply;
 import dev.quorumgate.proto.admin.GetRulesRequest;
+import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rules;
@@ -81,6 +82,13 @@ record ScrapeAuthCheck(boolean usesTls, Set<String> users, Rules rules) {
 
     private void checkBasicAuth(ScrapeJob job, String location, Findings findings) {
         Optional<String> user = job.basicAuth().flatMap(ScrapeJob.BasicAuth::user);
+        Permissions anonymous = Permissions.of(rules, Grant.UNAUTHENTICATED);
+        if (job.basicAuth().isEmpty()
+                && (job.scrapesNodeMetrics()
+                        ? anonymous.isAllowedForAll(Permission.SCRAPE)
+                        : anonymous.checkForAnyGroup(Permission.SCRAPE).isEmpty())) {
+            return;
+        }
         if (job.basicAuth().filter(ScrapeJob.BasicAuth::hasPassword).isEmpty()) {
             findings.addError(
                     CHECK,

@@ -66,7 +66,8 @@ public final class ScrapeConfigCheck {
         try {
             LoaderOptions options = new LoaderOptions();
             SafeConstructor constructor = new SafeConstructor(options);
-            constructor.setComposer(BoundedYamlParser.newComposer(yaml, options, VALUES_MAX, REPEATED_SIZE_MAX));
+            constructor.setComposer(BoundedYamlParser.newComposer(
+                    yaml, options, new BoundedYamlParser.Budget(VALUES_MAX, REPEATED_SIZE_MAX)));
             config = constructor.getSingleData(Object.class);
         } catch (YAMLException e) {
             findings.addError(

@@ -1,7 +1,5 @@
 package dev.quorumgate.admin.cli.rules;
 
-import com.github.difflib.DiffUtils;
-import com.github.difflib.UnifiedDiffUtils;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.CliMessages;
 import dev.quorumgate.admin.cli.base.ClusterCommand;
@@ -10,6 +8,7 @@ import dev.quorumgate.admin.cli.base.Prompt;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.OutputFormat;
 import dev.quorumgate.admin.cli.output.Report;
+import dev.quorumgate.gateway.rules.RulesText;
 import dev.quorumgate.proto.admin.ApplyRulesIfRequest;
 import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
@@ -24,7 +23,6 @@ import picocli.CommandLine.Option;
 
 /** Base class for the commands that send a rules document to the cluster and show its effects. */
 abstract class RulesChangeCommand extends ClusterCommand {
-    private static final int CONTEXT_LINES = 3;
 
     @Option(
             names = "--limit",
@@ -59,7 +57,7 @@ abstract class RulesChangeCommand extends ClusterCommand {
                                 .setChange(request)
                                 .setVersion(version.getAsLong())
                                 .build()));
-        reply.getMistakesList().forEach(error -> printMessage(file + ":" + error));
+        reply.getMistakesList().forEach(error -> printMessage(RulesText.locateError(file, error)));
         if (reply.getMistakesCount() > 0) {
             throw new CliException(ExitCode.USAGE, "the rules are invalid; nothing was changed");
         }
@@ -102,7 +100,8 @@ abstract class RulesChangeCommand extends ClusterCommand {
     /** Prints the rules diff and its effects to stderr, and asks the user whether to apply the change. */
     final boolean confirmChange(Prompt prompt, String file, ApplyRulesReply preview, String text) throws IOException {
         printMessage(formatDiff(preview, file, text) + "\n");
-        err().print(OutputFormat.TABLE.write(RulesEffects.addTo(new Report(), preview, limit), false));
+        err().print(OutputFormat.TABLE.write(
+                RulesEffects.addTo(new Report(), preview, limit, /* listsAllRules= */ false), false));
         err().println();
         printWarnings(preview);
         List<String> risks = describeRisks(preview);
@@ -124,15 +123,7 @@ abstract class RulesChangeCommand extends ClusterCommand {
     }
 
     static String formatDiff(ApplyRulesReply reply, String file, String text) {
-        List<String> oldLines = reply.getPreviousText().lines().toList();
-        return String.join(
-                "\n",
-                UnifiedDiffUtils.generateUnifiedDiff(
-                        "cluster",
-                        file,
-                        oldLines,
-                        DiffUtils.diff(oldLines, text.lines().toList()),
-                        CONTEXT_LINES));
+        return RulesDiff.format(reply.getPreviousText(), text, file);
     }
 
     final Report buildReport(ApplyRulesReply reply, String text, boolean isAccepted) {
@@ -141,6 +132,6 @@ abstract class RulesChangeCommand extends ClusterCommand {
                 .addField("differs", Cell.ofYesNo(differs))
                 .addField("applied", Cell.ofYesNo(differs && isAccepted))
                 .addField("needs_confirmation", Cell.ofYesNo(needsYesFlag(reply)));
-        return RulesEffects.addTo(report, reply, limit);
+        return RulesEffects.addTo(report, reply, limit, format() != OutputFormat.TABLE);
     }
 }

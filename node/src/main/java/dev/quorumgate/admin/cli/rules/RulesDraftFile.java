@@ -2,8 +2,7 @@ package dev.quorumgate.admin.cli.rules;
 
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.common.tls.BoundedFileReader;
-import dev.quorumgate.gateway.rules.RulesParser;
+import dev.quorumgate.gateway.rules.RulesText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +25,7 @@ final class RulesDraftFile implements AutoCloseable {
     RulesDraftFile(String text, Consumer<String> printer) throws IOException {
         this.file = Files.writeString(Files.createTempFile("quorumgate-rules-", ".yml"), text);
         this.printer = printer;
-        this.appliedText = RulesParser.normalizeLineEndings(text);
+        this.appliedText = RulesText.normalizeLineEndings(text);
         Runtime.getRuntime().addShutdownHook(new Thread(this::close, "rules-draft"));
     }
 
@@ -67,7 +66,7 @@ final class RulesDraftFile implements AutoCloseable {
     }
 
     String readText() throws IOException {
-        return RulesParser.normalizeLineEndings(BoundedFileReader.readText(file));
+        return RulesText.read(file);
     }
 
     synchronized boolean hasChanges() throws IOException {

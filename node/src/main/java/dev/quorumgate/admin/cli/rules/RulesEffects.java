@@ -3,6 +3,9 @@ package dev.quorumgate.admin.cli.rules;
 import dev.quorumgate.admin.cli.output.Cell;
 import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.ApplyRulesReply;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
 
 /** Builds the tables that show which groups a rules document matches and affects. */
 final class RulesEffects {
@@ -12,8 +15,14 @@ final class RulesEffects {
      * Adds the tables of rules, schedules, effects and affected groups to the report.
      *
      * @param limit the maximum number of groups to list per effect
+     * @param listsAllRules false to list only new and changed rules
      */
-    static Report addTo(Report report, ApplyRulesReply reply, int limit) {
+    static Report addTo(Report report, ApplyRulesReply reply, int limit, boolean listsAllRules) {
+        int[] listed = IntStream.range(0, reply.getRulesCount())
+                .filter(i -> listsAllRules || !reply.getRules(i).getUnchanged())
+                .toArray();
+        boolean hasFiles =
+                reply.getRulesList().stream().anyMatch(rule -> !rule.getSource().isEmpty());
         Report.Section rules = report.addSection("rules")
                 .addNumberColumn("rule")
                 .addColumn("match")
@@ -21,19 +30,26 @@ final class RulesEffects {
                 .addNumberColumn("max_groups")
                 .addNumberColumn("series")
                 .addNumberColumn("max_series");
-        for (int i = 0; i < reply.getRulesCount(); i++) {
+        if (hasFiles) {
+            rules.addColumn("source");
+        }
+        for (int i : listed) {
             ApplyRulesReply.Match rule = reply.getRules(i);
-            rules.addRow(
+            List<Cell> cells = new ArrayList<>(List.of(
                     Cell.of(i + 1),
                     Cell.of(rule.getSelector()),
                     Cell.of(rule.getGroups()),
                     Cell.ofCount(rule.hasMaxGroups() ? rule.getMaxGroups() : -1),
                     Cell.of(rule.getSeries()),
-                    Cell.ofCount(rule.hasMaxSeries() ? rule.getMaxSeries() : -1));
+                    Cell.ofCount(rule.hasMaxSeries() ? rule.getMaxSeries() : -1)));
+            if (hasFiles) {
+                cells.add(Cell.of(rule.getSource()));
+            }
+            rules.addRow(cells.toArray(Cell[]::new));
         }
         Report.Section schedules =
                 report.addSection("schedules").addNumberColumn("rule").addColumn("next_run");
-        for (int i = 0; i < reply.getRulesCount(); i++) {
+        for (int i : listed) {
             for (String time : reply.getRules(i).getNextRunsList()) {
                 schedules.addRow(Cell.of(i + 1), Cell.of(time));
             }

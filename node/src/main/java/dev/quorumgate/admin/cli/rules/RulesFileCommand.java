@@ -3,7 +3,7 @@ package dev.quorumgate.admin.cli.rules;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.common.tls.BoundedFileReader;
-import dev.quorumgate.gateway.rules.RulesParser;
+import dev.quorumgate.gateway.rules.RulesText;
 import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import java.io.IOException;
@@ -15,9 +15,11 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Base class for the commands that read a rules document from a file or stdin. */
+/** Base class for the commands that read a rules document from a file, a directory or stdin. */
 abstract class RulesFileCommand extends RulesChangeCommand {
-    @Parameters(paramLabel = "FILE", description = "The rules in YAML, or - for stdin. See docs/rules.md.")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "The rules in YAML, a directory of such files, or - for stdin. See docs/rules.md.")
     private String file = "";
 
     @Option(
@@ -39,10 +41,9 @@ abstract class RulesFileCommand extends RulesChangeCommand {
         if (!readsStdin() && Files.notExists(Path.of(file))) {
             throw CliException.noSuchFile(file);
         }
-        return RulesParser.normalizeLineEndings(
-                readsStdin()
-                        ? BoundedFileReader.readText("stdin", System.in)
-                        : BoundedFileReader.readText(Path.of(file)));
+        return readsStdin()
+                ? RulesText.normalizeLineEndings(BoundedFileReader.readText("stdin", System.in, RulesText.BYTES_MAX))
+                : RulesText.read(Path.of(file));
     }
 
     final OptionalLong expectedVersion() {

@@ -7,8 +7,11 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.ScheduleSpec;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
 
 /**
  * The effective monitoring settings of a check, combined from rules and pings. Rules override pings.
@@ -35,14 +38,26 @@ public record JobPolicy(
         static final ScheduleKey LEARNED = new ScheduleKey(Optional.empty(), Optional.empty(), 0);
     }
 
+    private record ParsedSchedule(Optional<Schedule> schedule, Duration interval) {
+        static final ParsedSchedule NONE = new ParsedSchedule(Optional.empty(), Duration.ZERO);
+
+        /** Keeps the schedules of the rules in effect, because each read would otherwise parse thousands. */
+        static final Map<ScheduleSpec, ParsedSchedule> OF_RULES = Collections.synchronizedMap(new WeakHashMap<>());
+
+        static ParsedSchedule of(ScheduleSpec spec) {
+            Optional<Schedule> schedule = Schedule.of(spec);
+            return new ParsedSchedule(schedule, schedule.map(Schedule::interval).orElse(Duration.ZERO));
+        }
+    }
+
     static JobPolicy of(ScheduleKey scheduleKey, JobSettings ruleSettings, JobSettings pingSettings) {
-        Optional<Schedule> schedule = scheduleKey.spec().flatMap(Schedule::of);
-        return new JobPolicy(
-                scheduleKey,
-                ruleSettings,
-                pingSettings,
-                schedule,
-                schedule.map(Schedule::interval).orElse(Duration.ZERO));
+        ParsedSchedule parsed = scheduleKey
+                .spec()
+                .map(spec -> scheduleKey.ruleNumber.isPresent()
+                        ? ParsedSchedule.OF_RULES.computeIfAbsent(spec, ParsedSchedule::of)
+                        : ParsedSchedule.of(spec))
+                .orElse(ParsedSchedule.NONE);
+        return new JobPolicy(scheduleKey, ruleSettings, pingSettings, parsed.schedule, parsed.interval);
     }
 
     public Job.Origin scheduleOrigin() {

@@ -5,10 +5,8 @@ import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.Group;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +29,7 @@ public final class JobPolicyFactory {
 
     // A policy has several settings, and the rules are matched once for all of them.
     private @Nullable GroupingKey lastKey;
-    private BitSet lastMatches = new BitSet();
+    private int[] lastMatches = {};
 
     public JobPolicyFactory(ActiveRules activeRules) {
         this.activeRules = activeRules;
@@ -70,13 +68,14 @@ public final class JobPolicyFactory {
     private int findRuleIndex(GroupingKey key, Function<Rule, ? extends Optional<?>> setting) {
         if (hasJobRules && !Objects.equals(key, lastKey)) {
             lastKey = key;
-            lastMatches = rules().findMatchingRules(key);
+            lastMatches = rules().index().findMatches(key);
         }
-        int i = lastMatches.nextSetBit(0);
-        while (i >= 0 && setting.apply(rules().list().get(i)).isEmpty()) {
-            i = lastMatches.nextSetBit(i + 1);
+        for (int i : lastMatches) {
+            if (setting.apply(rules().list().get(i)).isPresent()) {
+                return i;
+            }
         }
-        return i;
+        return -1;
     }
 
     /** Returns a group's policy from the rules and the group's pings, ignoring the other groups of its check. */
@@ -121,19 +120,8 @@ public final class JobPolicyFactory {
                         .or(() -> rule.eachGroup().filter(any -> isEachGroup).map(any -> List.of())));
     }
 
-    /** A rule that names a job exactly, and so expects the job to run even if it has no groups. */
-    public record ExpectedJobRule(GroupSelector selector, JobPolicy policy) {}
-
-    /** Returns the rules that expect the job by its exact name, except rules that an earlier rule overrides. */
-    public List<ExpectedJobRule> findRulesExpecting(String job) {
-        if (!rules().expectedJobs().contains(job)) {
-            return List.of();
-        }
-        return rules().findScheduleRuleIndexes(job).stream()
-                .map(ruleIndex -> {
-                    GroupSelector selector = rules().list().get(ruleIndex).selector();
-                    return new ExpectedJobRule(selector, policyOf(selector.commonKey(), ruleIndex, JobSettings.NONE));
-                })
-                .toList();
+    /** Returns the policy of a job that a rule expects, and that has no groups. */
+    public JobPolicy policyOf(Rules.Expectation expectation) {
+        return policyOf(expectation.selector().commonKey(), expectation.ruleIndex(), JobSettings.NONE);
     }
 }

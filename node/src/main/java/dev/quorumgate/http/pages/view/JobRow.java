@@ -8,9 +8,7 @@ import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
 import java.time.Instant;
@@ -180,8 +178,7 @@ public record JobRow(Job job, NextRun nextRun, List<String> teams) {
                         (key, group) ->
                                 key.job().equals(job.name()) && keys.add(key) && keys.size() < TEAM_SAMPLE_SIZE);
         return keys.isEmpty()
-                ? view.rules().document().list().stream()
-                        .filter(rule -> rule.expectedJob().equals(Optional.of(job.name())))
+                ? view.rules().document().findExpectations(job.name()).stream()
                         .map(rule -> rule.selector().commonKey())
                 : keys.stream();
     }
@@ -191,9 +188,7 @@ public record JobRow(Job job, NextRun nextRun, List<String> teams) {
      * grouping label.
      */
     private static String findTeam(GroupingKey key, Rules rules) {
-        return Stream.concat(
-                        rules.findSetting(key, Rule::labels, SelectorMatcher.DIRECT).orElse(List.of()).stream(),
-                        key.labels().stream())
+        return Stream.concat(rules.labelsOf(key).stream(), key.labels().stream())
                 .filter(label -> label.name().equals("team"))
                 .map(Label::value)
                 .findFirst()

@@ -60,6 +60,10 @@ public final class Links {
                 (" " + search + " ").contains(" " + term + " ") ? search : (search + " " + term).strip());
     }
 
+    public static String ruleUrl(int number) {
+        return "rules?rule=" + number + "#rule-" + number;
+    }
+
     public static @Nullable String jobUrl(String job) {
         return job.length() > JOB_LENGTH_MAX ? null : buildUrl("job", "name", job);
     }

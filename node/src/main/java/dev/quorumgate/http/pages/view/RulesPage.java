@@ -3,36 +3,62 @@ package dev.quorumgate.http.pages.view;
 import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.gateway.rules.RuleKey;
+import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.gateway.rules.RulesPreview.RuleUsage;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.SourceLines;
 import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.ActiveRules;
 import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The view model of the rules page, which lists each rule with the number of groups that it matches.
+ * The view model of the rules page, which lists each rule with the number of groups that it matches, and then the access
+ * entries.
  *
- * @param isComplete true if the user may scrape all groups. Otherwise only rules that match the user's groups are
- *     listed, because other rules would reveal job names
+ * @param isComplete true if the user may scrape all groups. Otherwise only the rules for the user's groups are listed,
+ *     because other rules would reveal job names
  * @param file the path of {@code --rules.file}, if files govern the rules
+ * @param deviatingMembers the members whose file is invalid, or differs from the rules in effect
  */
-public record RulesPage(List<Row> rows, boolean isComplete, Optional<String> file) {
+public record RulesPage(
+        String search,
+        List<Row> rows,
+        List<AccessRow> accessRows,
+        Paging paging,
+        boolean isComplete,
+        Optional<String> file,
+        List<String> deviatingMembers) {
+    private static final int WORDS_MAX = 10;
+
+    /** Bounds the time that the patterns take for a word. */
+    private static final int JOB_LENGTH_MAX = 200;
+
     /**
      * The table row of one rule.
      *
      * @param number the rule's 1-based position in the rules document
+     * @param source the rule's file and line, or an empty string if they are unknown or hidden
      * @param groupCount the number of the user's groups that the rule matches
      * @param limits the rule's limits, or none for a shared rule, whose usage includes other groups
      */
-    public record Row(int number, String selector, List<String> settings, int groupCount, List<Limit> limits) {
+    public record Row(
+            int number, String selector, String source, List<String> settings, int groupCount, List<Limit> limits) {
         /** Returns null for a shared rule, because the URL would contain its selector. */
         public @Nullable String matchingGroupsUrl() {
             return selector.equals(GroupRules.AppliedRule.SHARED)
@@ -41,6 +67,9 @@ public record RulesPage(List<Row> rows, boolean isComplete, Optional<String> fil
         }
     }
 
+    /** The table row of one access entry. */
+    public record AccessRow(String user, String selector, String permissions, String source) {}
+
     /** A rule's group limit or series limit, with its current usage. */
     public record Limit(String unit, long used, long max) {
         public String percentUsed() {
@@ -48,27 +77,117 @@ public record RulesPage(List<Row> rows, boolean isComplete, Optional<String> fil
         }
     }
 
-    public static RulesPage of(StateView view, Permissions permissions, Optional<String> file)
+    /**
+     * Creates the page.
+     *
+     * @param search words, each of which must occur in a row, or be the name of a job that the row applies to
+     * @param ruleNumber the rule whose page to show regardless of the offset, or 0
+     */
+    public static RulesPage of(PageData data, String search, long offset, long ruleNumber)
+            throws InvalidParameterException, SelectorTooExpensiveException {
+        List<String> words = Stream.of(search.split("\\s+", -1))
+                .filter(word -> !word.isEmpty())
+                .toList();
+        if (words.size() > WORDS_MAX) {
+            throw new InvalidParameterException("q", "a search can have at most " + WORDS_MAX + " words");
+        }
+        Rules rules = data.stateView().rules().document();
+        Permissions permissions = data.permissions();
+        List<Row> rows = findRows(data.stateView(), permissions, words);
+        List<AccessRow> access =
+                permissions.isAllowedForAll(Permission.ADMIN) ? findAccessRows(rules, words) : List.of();
+        long position = rows.stream().filter(row -> row.number < ruleNumber).count();
+        Paging paging = new Paging(
+                ruleNumber > 0 ? position - position % Paging.PAGE_SIZE : offset, (long) rows.size() + access.size());
+        Optional<String> file = data.members().governingRulesFile();
+        return new RulesPage(
+                search,
+                slice(rows, 0, paging),
+                slice(access, rows.size(), paging),
+                paging,
+                permissions.isAllowedForAll(Permission.SCRAPE),
+                file,
+                file.isEmpty()
+                        ? List.of()
+                        : data.members().findMembersWithOtherRulesFile(RulesFile.hash(rules.text())));
+    }
+
+    private static <T> List<T> slice(List<T> rows, int rowsBefore, Paging paging) {
+        return rows.stream()
+                .limit(Math.max(0, paging.endOffset() - rowsBefore))
+                .skip(Math.max(0, paging.offset() - rowsBefore))
+                .toList();
+    }
+
+    private static List<Row> findRows(StateView view, Permissions permissions, List<String> words)
             throws SelectorTooExpensiveException {
+        Rules rules = view.rules().document();
+        List<RuleUsage> matches = RuleUsage.count(rules, SearchQuery.ALL.findGroups(view));
         List<Row> rows = new ArrayList<>();
-        List<Rule> rules = view.rules().document().list();
-        List<RuleUsage> matches = RuleUsage.count(view.rules().document(), SearchQuery.ALL.findGroups(view));
-        for (int i = 0; i < rules.size(); i++) {
-            Rule rule = rules.get(i);
+        for (int i = 0; i < rules.list().size(); i++) {
+            Rule rule = rules.list().get(i);
             int groupCount = Math.toIntExact(matches.get(i).groups());
-            ActiveRules.Usage usage = view.rules().usage().get(i);
-            List<Limit> limits = Stream.of(
-                            new Limit("groups", usage.groups(), rule.limits().groups()),
-                            new Limit("series", usage.series(), rule.limits().series()))
-                    .filter(limit -> limit.max != StoreLimits.NONE)
-                    .toList();
-            if (groupCount > 0 || permissions.isAllowedForAll(Permission.SCRAPE)) {
-                GroupRules.AppliedRule shown =
-                        GroupRules.AppliedRule.of(i + 1, rule, RuleKey.describe(rule, unused -> true), permissions);
-                rows.add(new Row(
-                        i + 1, shown.selector(), shown.settings(), groupCount, shown.isShared() ? List.of() : limits));
+            if (groupCount > 0 || permissions.isAllowedForAll(Permission.SCRAPE, rule.selector())) {
+                Row row = toRow(view.rules(), i, groupCount, permissions);
+                String text = row.selector + " " + row.source + " " + row.settings;
+                // The search must not reveal whether a shared rule applies to another team's job.
+                if (isFound(words, text, rule.selector(), job -> permissions.isAllowed(Permission.SCRAPE, job))) {
+                    rows.add(row);
+                }
             }
         }
-        return new RulesPage(rows, permissions.isAllowedForAll(Permission.SCRAPE), file);
+        return rows;
+    }
+
+    private static Row toRow(ActiveRules active, int position, int groupCount, Permissions permissions) {
+        Rule rule = active.document().list().get(position);
+        GroupRules.AppliedRule shown =
+                GroupRules.AppliedRule.of(position + 1, rule, RuleKey.describe(rule, any -> true), permissions);
+        ActiveRules.Usage usage = active.usage().get(position);
+        List<Limit> limits = Stream.of(
+                        new Limit("groups", usage.groups(), rule.limits().groups()),
+                        new Limit("series", usage.series(), rule.limits().series()))
+                .filter(limit -> limit.max != StoreLimits.NONE && !shown.isShared())
+                .toList();
+        Optional<SourceLines.Line> line =
+                active.document().lines().ofRule(position).filter(any -> !shown.isShared());
+        return new Row(
+                position + 1,
+                shown.selector(),
+                line.map(String::valueOf).orElse(""),
+                shown.settings(),
+                groupCount,
+                limits);
+    }
+
+    private static List<AccessRow> findAccessRows(Rules rules, List<String> words) {
+        List<AccessRow> rows = new ArrayList<>();
+        for (int i = 0; i < rules.access().size(); i++) {
+            Grant grant = rules.access().get(i);
+            AccessRow row = new AccessRow(
+                    grant.user(),
+                    grant.selector().toString(),
+                    grant.permissions().stream().map(Permission::lowerCaseName).collect(Collectors.joining(", ")),
+                    rules.lines().ofGrant(i).map(String::valueOf).orElse(""));
+            if (isFound(
+                    words,
+                    String.join(" ", row.user, row.selector, row.permissions, row.source),
+                    grant.selector(),
+                    any -> true)) {
+                rows.add(row);
+            }
+        }
+        return rows;
+    }
+
+    /** A word does not count as a job for a selector of any job, which every search would otherwise find. */
+    private static boolean isFound(
+            List<String> words, String text, GroupSelector selector, Predicate<GroupingKey> isVisible) {
+        return words.stream()
+                .allMatch(word -> text.toLowerCase(Locale.ROOT).contains(word.toLowerCase(Locale.ROOT))
+                        || (word.length() <= JOB_LENGTH_MAX
+                                && selector.matches(GroupingKey.ofJob(word))
+                                && !selector.matchesAnyJob()
+                                && isVisible.test(GroupingKey.ofJob(word))));
     }
 }
