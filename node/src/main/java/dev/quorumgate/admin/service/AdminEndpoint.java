@@ -79,6 +79,7 @@ import dev.quorumgate.proto.admin.VerifyReply;
 import dev.quorumgate.proto.admin.VerifyRequest;
 import dev.quorumgate.proto.admin.WipeReply;
 import dev.quorumgate.proto.admin.WipeRequest;
+import dev.quorumgate.state.rules.Rules;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
@@ -184,18 +185,14 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
      * warnings.
      */
     public interface RulesApplier {
-        List<String> apply(String text, long version, Actor actor) throws Exception;
+        List<String> apply(Rules rules, long version, Actor actor) throws Exception;
     }
 
     /** Returns an applier for {@code --rules.file}. It has its own log access, because that of clients waits for it. */
     public RulesApplier newRulesApplier(StateReader reader, CommandAppender appender) {
         RulesCalls calls = new RulesCalls(admin, reader, appender, diagnostics);
-        return (text, version, actor) -> calls.apply(
-                        ApplyRulesRequest.newBuilder().setText(text).build(),
-                        OptionalLong.of(version),
-                        Client.forOperator(actor),
-                        CallDeadline.after(RULES_FILE_TIMEOUT))
-                .getWarningsList();
+        return (rules, version, actor) ->
+                calls.applyFile(rules, version, Client.forOperator(actor), CallDeadline.after(RULES_FILE_TIMEOUT));
     }
 
     @Override

@@ -30,6 +30,7 @@ import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.ScheduleSpec;
 import dev.quorumgate.state.rules.SourceLines;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.ActiveRules;
@@ -38,9 +39,11 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeFormatter;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -96,7 +99,10 @@ final class RulesCalls {
                     false);
         }
         try {
-            return apply(request, expectedVersion, OperatorIdentity.currentClient(), deadline);
+            Client client = OperatorIdentity.currentClient();
+            Rules rules = RulesParser.parse(request.getText(), findLogFormat(client, deadline));
+            return addNextRuns(rules, apply(rules, request, expectedVersion, client, deadline))
+                    .build();
         } catch (InvalidRulesException e) {
             return ApplyRulesReply.newBuilder()
                     .addAllMistakes(String.valueOf(e.getMessage()).lines().toList())
@@ -118,10 +124,18 @@ final class RulesCalls {
                 .governingRulesFile();
     }
 
-    ApplyRulesReply apply(ApplyRulesRequest request, OptionalLong expectedVersion, Client client, CallDeadline deadline)
+    /** Applies the content of {@code --rules.file}, which was parsed for the newest log format, and returns the warnings. */
+    List<String> applyFile(Rules parsed, long version, Client client, CallDeadline deadline) throws Exception {
+        int format = findLogFormat(client, deadline);
+        Rules rules = format == LogFormat.NEWEST ? parsed : RulesParser.parse(parsed.text(), format);
+        return apply(rules, ApplyRulesRequest.getDefaultInstance(), OptionalLong.of(version), client, deadline)
+                .getWarningsList();
+    }
+
+    private ApplyRulesReply.Builder apply(
+            Rules rules, ApplyRulesRequest request, OptionalLong expectedVersion, Client client, CallDeadline deadline)
             throws Exception {
         ApplyRulesReply.Builder reply = ApplyRulesReply.newBuilder();
-        Rules rules = RulesParser.parse(request.getText(), findLogFormat(client, deadline));
         StateView view = deadline.await(reader.readLinearizable());
         if (new Command.SetRules(rules, expectedVersion)
                 .isOutdatedBy(view.rules().document(), view.rules().version())) {
@@ -162,10 +176,10 @@ final class RulesCalls {
                 if (expectedVersion.isPresent()) {
                     throw versionConflictError(version);
                 }
-                return apply(request, expectedVersion, client, deadline);
+                return apply(rules, request, expectedVersion, client, deadline);
             }
         }
-        return reply.setPreviousText(view.rules().document().text()).build();
+        return reply.setPreviousText(view.rules().document().text());
     }
 
     /** Returns the cluster's log format. A new or just upgraded cluster shows it only with its next entry. */
@@ -211,14 +225,7 @@ final class RulesCalls {
                     .setSelector(match.rule().selector().toString())
                     .setGroups(match.groups())
                     .setSeries(match.series());
-            if (match.rule().schedule().flatMap(Schedule::of).orElse(null) instanceof CronSchedule cron) {
-                Stream.iterate(
-                                cron.nextOccurrence(Instant.now().getEpochSecond()),
-                                due -> cron.nextOccurrence(due.expected()))
-                        .limit(PREVIEW_RUNS)
-                        .forEach(due -> rule.addNextRuns(
-                                LOCAL_TIME.format(due.expectedAt().atZone(cron.zone()))));
-            }
+
             StoreLimits limits = match.rule().limits();
             if (limits.groups() != StoreLimits.NONE) {
                 rule.setMaxGroups(limits.groups());
@@ -235,5 +242,29 @@ final class RulesCalls {
                                 .limit(PREVIEW_GROUPS_MAX)
                                 .map(key -> Utf16.truncate(key.toString(), KEY_LENGTH_MAX))
                                 .toList()));
+    }
+
+    private static ApplyRulesReply.Builder addNextRuns(Rules rules, ApplyRulesReply.Builder reply) {
+        Map<ScheduleSpec, List<String>> runsBySchedule = new HashMap<>();
+        for (int i = 0; i < rules.list().size(); i++) {
+            reply.getRulesBuilder(i)
+                    .addAllNextRuns(rules.list()
+                            .get(i)
+                            .schedule()
+                            .map(spec -> runsBySchedule.computeIfAbsent(spec, RulesCalls::listNextRuns))
+                            .orElse(List.of()));
+        }
+        return reply;
+    }
+
+    private static List<String> listNextRuns(ScheduleSpec spec) {
+        if (!(Schedule.of(spec).orElse(null) instanceof CronSchedule cron)) {
+            return List.of();
+        }
+        return Stream.iterate(
+                        cron.nextOccurrence(Instant.now().getEpochSecond()), due -> cron.nextOccurrence(due.expected()))
+                .limit(PREVIEW_RUNS)
+                .map(due -> LOCAL_TIME.format(due.expectedAt().atZone(cron.zone())))
+                .toList();
     }
 }

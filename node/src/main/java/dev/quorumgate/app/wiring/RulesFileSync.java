@@ -121,7 +121,7 @@ public final class RulesFileSync {
         Actor actor = new Actor("(rules file)", file.path().toString());
         try {
             cluster.applier
-                    .apply(content.text(), version, actor)
+                    .apply(content.rules(), version, actor)
                     .forEach(warning ->
                             AuditLog.write(actor, new AuditLog.Action("rules", warning), AuditLog.WARNING, 0));
         } catch (OmissionException | InvalidRulesException e) {

@@ -126,7 +126,7 @@ final class JobScanner {
             visitor.visit(
                     job,
                     slowPathJobs.remove(job) == null
-                            ? fastPath.tryEvaluate(policies.rules().findExpectations(job), learnedDueLookup, now)
+                            ? fastPath.tryEvaluate(policies.rules(), learnedDueLookup, now)
                             : null,
                     fastPath.lastRunNanos());
         }

@@ -60,12 +60,10 @@ final class JobStateFastPath {
     }
 
     /** Returns the job's state, or null if a full {@link JobEvaluation} is needed. */
-    Job.@Nullable State tryEvaluate(
-            List<Rules.Expectation> expectingRules, Function<String, Optional<DueTime>> learnedDue, Instant now) {
+    Job.@Nullable State tryEvaluate(Rules rules, Function<String, Optional<DueTime>> learnedDue, Instant now) {
         JobPolicy policy = groupPolicy.jobPolicy();
-        for (Rules.Expectation rule : expectingRules) {
-            isEligible &= policy.scheduleKey().ruleNumber().equals(Optional.of(rule.ruleIndex() + 1));
-        }
+        isEligible &=
+                rules.isExpectedOnlyBy(job, policy.scheduleKey().ruleNumber().orElse(0) - 1);
         if (!isEligible || lastRunNanos == 0) {
             return null;
         }

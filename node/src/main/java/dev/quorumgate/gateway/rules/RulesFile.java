@@ -24,7 +24,11 @@ public final class RulesFile {
     private static final Duration REREAD_PERIOD = Duration.ofSeconds(5);
 
     /** A valid rules document. */
-    public record Content(String text, String hash) {}
+    public record Content(Rules rules, String hash) {
+        public String text() {
+            return rules.text();
+        }
+    }
 
     /** The result of one read, of which exactly one part is present. */
     private record Reading(Optional<String> text, Optional<String> error) {}
@@ -88,7 +92,7 @@ public final class RulesFile {
             try {
                 lastValidRules = parse(reading);
                 problem = Optional.empty();
-                content = reading.text.map(text -> new Content(text, hash(text)));
+                content = Optional.of(new Content(lastValidRules, hash(lastValidRules.text())));
             } catch (IOException e) {
                 problem = Optional.of(String.valueOf(e.getMessage()));
                 content = Optional.empty();
@@ -138,6 +142,9 @@ public final class RulesFile {
     }
 
     private Rules parse(Reading reading) throws IOException {
+        if (reading.text.filter(lastValidRules.text()::equals).isPresent()) {
+            return lastValidRules; // as at the first poll after the start
+        }
         try {
             return RulesParser.parse(reading.text.orElseThrow(() -> new IOException(reading.error.orElseThrow())));
         } catch (InvalidRulesException e) {

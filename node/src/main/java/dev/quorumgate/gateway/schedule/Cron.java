@@ -4,6 +4,7 @@ import java.time.LocalDateTime;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
  */
 public final class Cron {
     private static final int LINES_MAX = 20;
+    private static final Pattern WHITESPACE = Pattern.compile("(?U)\\s+");
 
     private final String text;
     private final List<CalendarLine> lines;
@@ -28,9 +30,9 @@ public final class Cron {
      */
     public static Cron parse(String text) {
         // The five fields of a single crontab entry may be wrapped over several lines.
-        boolean isOneLine = !text.contains(":") && text.strip().split("(?U)\\s+", -1).length == 5;
+        boolean isOneLine = !text.contains(":") && WHITESPACE.split(text.strip(), -1).length == 5;
         List<String> lines = Stream.of(text.split(isOneLine ? ";" : "[;\\n]", -1))
-                .map(line -> line.replaceAll("(?U)\\s+", " ").strip())
+                .map(line -> WHITESPACE.matcher(line).replaceAll(" ").strip())
                 .filter(line -> !line.isEmpty())
                 .toList();
         if (lines.size() > LINES_MAX) {

@@ -13,6 +13,12 @@ import java.util.regex.Pattern;
  * cron dialects with different semantics are rejected with an explanation.
  */
 final class CrontabLine {
+    private static final Pattern TIME_ZONE_PREFIX = Pattern.compile("(cron_)?tz=.*");
+    private static final Pattern AWS_SYNTAX = Pattern.compile("(\\S+ ){2}(\\? \\S+ \\S+|\\S+ \\S+ \\?) \\S+");
+    private static final Pattern JENKINS_SYNTAX = Pattern.compile(".*\\bh\\b.*");
+    private static final Pattern QUARTZ_SYNTAX =
+            Pattern.compile("([-\\d*/,]+ ){3}(\\S+ ){2}([-\\d*?,#l]|sun|mon|tue|wed|thu|fri|sat){1,30}( [-\\d*/,]+)?");
+
     private static final Map<String, String> NICKNAMES = Map.of(
             "@hourly",
             "0 * * * *",
@@ -125,23 +131,23 @@ final class CrontabLine {
 
     private static Optional<String> explainUnsupportedSyntax(String text, int fieldCount) {
         String sundayHint = "Sunday as 1, so 2-6 there is mon-fri here; write the days as names";
-        if (text.matches("(cron_)?tz=.*")) {
+        if (TIME_ZONE_PREFIX.matcher(text).matches()) {
             return Optional.of("set the time zone with the key timezone");
         }
         if (text.startsWith("@every") || text.startsWith("rate(")) {
             return Optional.of(
                     "this is an interval as in Go's cron or AWS, which has no fixed times; use a setting such as expected_every: 1h");
         }
-        if (text.startsWith("cron(") || text.matches("(\\S+ ){2}(\\? \\S+ \\S+|\\S+ \\S+ \\?) \\S+")) {
+        if (text.startsWith("cron(") || AWS_SYNTAX.matcher(text).matches()) {
             return Optional.of(
                     "this is AWS cron syntax. Write its first five fields, without cron() and the year. AWS counts "
                             + sundayHint);
         }
-        if (text.matches(".*\\bh\\b.*")) {
+        if (JENKINS_SYNTAX.matcher(text).matches()) {
             return Optional.of(
                     "this is Jenkins cron syntax, where H is a hash of the job's name. Write the first value of its range, such as '0 2 * * *' for 'H 2 * * *', and a grace period that covers the range and the run");
         }
-        if (text.matches("([-\\d*/,]+ ){3}(\\S+ ){2}([-\\d*?,#l]|sun|mon|tue|wed|thu|fri|sat){1,30}( [-\\d*/,]+)?")) {
+        if (QUARTZ_SYNTAX.matcher(text).matches()) {
             return Optional.of(
                     "this is Quartz or Spring cron syntax. Leave out the seconds in its first field, and the year. Quartz counts "
                             + sundayHint);

@@ -12,11 +12,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -60,7 +60,7 @@ public final class Rules {
     private final boolean inheritsKeepPushTime;
     private final List<Integer> limitedRules;
     private final boolean recordsRuns;
-    private final SortedMap<String, List<Integer>> rulesByExpectedJob = new TreeMap<>();
+    private final Map<String, List<Integer>> rulesByExpectedJob = new LinkedHashMap<>();
 
     /**
      * A rule's schedule for one job, which must run even if it has no groups.
@@ -203,7 +203,7 @@ public final class Rules {
         return recordsRuns;
     }
 
-    /** Returns the sorted jobs that must run even if they have no groups. See {@link Rule#expectedJobs}. */
+    /** Returns the jobs that must run even if they have no groups. See {@link Rule#expectedJobs}. */
     public Set<String> expectedJobs() {
         return Collections.unmodifiableSet(rulesByExpectedJob.keySet());
     }
@@ -340,6 +340,14 @@ public final class Rules {
     @Override
     public String toString() {
         return rules + " " + access;
+    }
+
+    /** Returns whether no rule except the given one expects a job. */
+    public boolean isExpectedOnlyBy(String job, int ruleIndex) {
+        List<Integer> naming = rulesByExpectedJob.getOrDefault(job, List.of());
+        return naming.isEmpty()
+                || naming.equals(List.of(ruleIndex))
+                || findExpectations(job).stream().allMatch(expectation -> expectation.ruleIndex == ruleIndex);
     }
 
     /** Returns the schedules that expect a job, except those that an earlier rule overrides. */

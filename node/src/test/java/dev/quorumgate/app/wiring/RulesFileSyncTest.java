@@ -10,7 +10,6 @@ import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.gateway.push.ExportReplica;
 import dev.quorumgate.gateway.rules.Omission;
 import dev.quorumgate.gateway.rules.RulesFile;
-import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Command;
 import java.io.IOException;
@@ -116,12 +115,12 @@ class RulesFileSyncTest {
     }
 
     private void run(Supplier<CompletableFuture<ClusterView>> reports) {
-        sync.run(new RulesFileSync.Cluster(cluster, reports, (text, version, actor) -> {
+        sync.run(new RulesFileSync.Cluster(cluster, reports, (rules, version, actor) -> {
             attempts++;
             if (!omissions.isEmpty()) {
                 throw new OmissionException(omissions);
             }
-            cluster.replica.run(new Command.SetRules(RulesParser.parse(text), OptionalLong.of(version)));
+            cluster.replica.run(new Command.SetRules(rules, OptionalLong.of(version)));
             return List.of();
         }));
     }

@@ -4,8 +4,10 @@ import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.state.view.Group;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
@@ -21,6 +23,9 @@ public final class OverduePrefilter {
      * so a few computations cover all groups with that policy.
      */
     private final IdentityHashMap<JobPolicy, LastRunBounds> boundsByPolicy = new IdentityHashMap<>();
+
+    /** Lets the policies of different rules share their bounds, if they have the same schedule and grace period. */
+    private final Map<List<?>, LastRunBounds> boundsByTiming = new HashMap<>();
 
     private static final class LastRunBounds {
         long overdueUpTo;
@@ -40,7 +45,10 @@ public final class OverduePrefilter {
             return false;
         }
         long lastRunSeconds = TimeUnit.NANOSECONDS.toSeconds(lastRunNanos);
-        LastRunBounds bounds = boundsByPolicy.computeIfAbsent(policy, any -> new LastRunBounds());
+        LastRunBounds bounds = boundsByPolicy.computeIfAbsent(
+                policy,
+                each -> boundsByTiming.computeIfAbsent(
+                        List.of(each.scheduleKey().spec(), each.grace()), any -> new LastRunBounds()));
         if (lastRunSeconds > bounds.overdueUpTo && lastRunSeconds < bounds.onTimeFrom) {
             DueTime scheduled = policy.schedule().get().nextDueTime(lastRunSeconds);
             if (Deadline.of(scheduled, policy.grace(), List.of()).isOverdue(now)) {

@@ -17,13 +17,14 @@ import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.ActiveRules;
-import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -93,16 +94,26 @@ public record RulesPage(
         }
         Rules rules = data.stateView().rules().document();
         Permissions permissions = data.permissions();
-        List<Row> rows = findRows(data.stateView(), permissions, words);
+        List<RuleUsage> usages = RuleUsage.count(rules, SearchQuery.ALL.findGroups(data.stateView()));
+        IntFunction<Row> toRow = i ->
+                toRow(data.stateView().rules(), i, Math.toIntExact(usages.get(i).groups()), permissions);
+        List<Integer> rows = IntStream.range(0, usages.size())
+                .filter(i -> usages.get(i).groups() > 0
+                        || permissions.isAllowedForAll(
+                                Permission.SCRAPE, usages.get(i).rule().selector()))
+                .filter(i -> words.isEmpty()
+                        || isFound(words, toRow.apply(i), usages.get(i).rule(), permissions))
+                .boxed()
+                .toList();
         List<AccessRow> access =
                 permissions.isAllowedForAll(Permission.ADMIN) ? findAccessRows(rules, words) : List.of();
-        long position = rows.stream().filter(row -> row.number < ruleNumber).count();
+        long position = rows.stream().filter(i -> i + 1 < ruleNumber).count();
         Paging paging = new Paging(
                 ruleNumber > 0 ? position - position % Paging.PAGE_SIZE : offset, (long) rows.size() + access.size());
         Optional<String> file = data.members().governingRulesFile();
         return new RulesPage(
                 search,
-                slice(rows, 0, paging),
+                slice(rows, 0, paging).stream().map(toRow::apply).toList(),
                 slice(access, rows.size(), paging),
                 paging,
                 permissions.isAllowedForAll(Permission.SCRAPE),
@@ -119,24 +130,13 @@ public record RulesPage(
                 .toList();
     }
 
-    private static List<Row> findRows(StateView view, Permissions permissions, List<String> words)
-            throws SelectorTooExpensiveException {
-        Rules rules = view.rules().document();
-        List<RuleUsage> matches = RuleUsage.count(rules, SearchQuery.ALL.findGroups(view));
-        List<Row> rows = new ArrayList<>();
-        for (int i = 0; i < rules.list().size(); i++) {
-            Rule rule = rules.list().get(i);
-            int groupCount = Math.toIntExact(matches.get(i).groups());
-            if (groupCount > 0 || permissions.isAllowedForAll(Permission.SCRAPE, rule.selector())) {
-                Row row = toRow(view.rules(), i, groupCount, permissions);
-                String text = row.selector + " " + row.source + " " + row.settings;
-                // The search must not reveal whether a shared rule applies to another team's job.
-                if (isFound(words, text, rule.selector(), job -> permissions.isAllowed(Permission.SCRAPE, job))) {
-                    rows.add(row);
-                }
-            }
-        }
-        return rows;
+    private static boolean isFound(List<String> words, Row row, Rule rule, Permissions permissions) {
+        // The search must not reveal whether a shared rule applies to another team's job.
+        return isFound(
+                words,
+                row.selector + " " + row.source + " " + row.settings,
+                rule.selector(),
+                job -> permissions.isAllowed(Permission.SCRAPE, job));
     }
 
     private static Row toRow(ActiveRules active, int position, int groupCount, Permissions permissions) {
