@@ -92,7 +92,7 @@ rules: ""
 # An existing ConfigMap with the rules file, instead of "rules".
 rulesConfigMap:
   name: ""
-  # Or several ConfigMaps, such as one per team. Each has the same key, and they count in the order of their names.
+  # Or several ConfigMaps, such as one per team. Each has the same key, and becomes the file NAME.yml of a rules directory.
   names: []
   key: rules.yml
 

@@ -106,8 +106,7 @@ public final class NodeApi {
                         "query API responses"));
         this.permissions = new LocalPermissions(node.reader(), node.readiness(), node.cluster());
         this.membership = new MembershipHeaders(node.nodeName(), node.cluster());
-        this.authenticator = new RequestAuthenticator(
-                webConfig::state, () -> node.reader().latestView().rules().document(), node.metrics());
+        this.authenticator = new RequestAuthenticator(webConfig::state, node.reader()::latestView, node.metrics());
     }
 
     /**

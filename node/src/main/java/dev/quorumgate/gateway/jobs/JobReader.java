@@ -511,10 +511,7 @@ final class JobReader {
      * run counters, which cover all its groups.
      */
     boolean canSeeAllGroupsOf(String job) {
-        return canSeeAllJobs
-                || permissions.selectors(Permission.SCRAPE).stream()
-                        .anyMatch(selector -> selector.matchers().stream()
-                                .allMatch(matcher -> matcher.name().equals(GroupingKey.JOB) && matcher.matches(job)));
+        return canSeeAllJobs || permissions.isAllowedForJob(Permission.SCRAPE, job);
     }
 
     void forEachRunCounters(BiConsumer<String, JobRunCounters> action) {

@@ -19,8 +19,11 @@ import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Placeholders;
 import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -85,26 +88,27 @@ public final class JobSearch {
                 .forEachEntry(
                         (job, counters) -> counters.jobWideSettings().ifPresent(settings -> keys.add(settings.key())));
         for (String job : rules.expectedJobs()) {
-            for (Rules.Expectation rule : rules.findExpectations(job)) {
-                // A rule's selector lacks its groups' other labels, so team!=a would match every job of team a.
-                if (!hasMatch(view.byKey(), rule.selector(), any -> true)
-                        && !hasMatch(view.history().tombstones().byKey(), rule.selector(), Group::isExpired)) {
-                    keys.add(rule.selector().commonKey());
-                }
-            }
+            // A rule's selector lacks its groups' other labels, so team!=a would match every job of team a.
+            Map<Integer, GroupSelector> unmet = new LinkedHashMap<>();
+            rules.findExpectations(job).forEach(rule -> unmet.put(rule.ruleIndex(), rule.selector()));
+            removeMatching(unmet, job, view.byKey(), any -> true);
+            removeMatching(unmet, job, view.history().tombstones().byKey(), Group::isExpired);
+            unmet.values().forEach(selector -> keys.add(selector.commonKey()));
         }
         return keys;
     }
 
-    private static boolean hasMatch(
-            SortedTree<GroupingKey, Group> groups, GroupSelector selector, Predicate<Group> filter) {
-        String job = selector.exactJobName().orElseThrow();
-        boolean[] isFound = {false};
+    private void removeMatching(
+            Map<Integer, GroupSelector> unmet,
+            String job,
+            SortedTree<GroupingKey, Group> groups,
+            Predicate<Group> filter) {
         groups.visitFrom(GroupingKey.ofJob(job), (key, group) -> {
-            isFound[0] = filter.test(group) && selector.matches(key);
-            return !isFound[0] && key.job().equals(job);
+            if (key.job().equals(job) && filter.test(group)) {
+                IntStream.of(rules.index().findMatches(key)).forEach(unmet::remove);
+            }
+            return key.job().equals(job) && !unmet.isEmpty();
         });
-        return isFound[0];
     }
 
     private void addMatchingJobs(SortedTree<GroupingKey, Group> groups) throws SelectorTooExpensiveException {

@@ -4,6 +4,7 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.Increment;
+import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.SourceLines;
@@ -51,6 +52,13 @@ public record Omission(String subject, String consequence, String placement, Str
                     "keep the file with the content",
                     "rules: []"));
         }
+        for (String user : findUsersLostBySplit(oldRules, newRules)) {
+            found.add(new Omission(
+                    "the access entries of " + RulesWriter.quote(user),
+                    "that user would lose all permissions",
+                    "add an entry that matches nothing",
+                    "- {user: " + RulesWriter.quote(user) + ", match: '{job=\"\"}', may: push}"));
+        }
         if (oldRules.hasAggregation()) {
             view.byKey().forEachEntry((key, group) -> {
                 if (!group.isExpired() && found.size() < COUNT_MAX) {
@@ -69,6 +77,21 @@ public record Omission(String subject, String consequence, String placement, Str
         files.remove("");
         RulesText.split(newRules.text()).forEach(part -> files.remove(part.file()));
         return files;
+    }
+
+    /** When a single file becomes a directory, only a lost user shows that a team's file is missing. */
+    private static List<String> findUsersLostBySplit(Rules oldRules, Rules newRules) {
+        return hasFiles(oldRules) || !hasFiles(newRules) || newRules.access().isEmpty()
+                ? List.of()
+                : oldRules.access().stream()
+                        .map(Grant::user)
+                        .filter(user -> newRules.grantsOf(user).isEmpty())
+                        .toList();
+    }
+
+    private static boolean hasFiles(Rules rules) {
+        return RulesText.split(rules.text()).stream()
+                .anyMatch(part -> !part.file().isEmpty());
     }
 
     private static <T> void addFilesOfLostEntries(

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Finds likely errors in a valid rules document, such as unknown users and shadowed rules. */
 public final class RuleWarnings {
     private static final Pattern WILDCARD = Pattern.compile("(^|[-_])\\*");
-    private static final Pattern NAMES_WITH_DOTS = Pattern.compile("[-\\w|]*(\\.\\w[-\\w|]*)+");
+    private static final Pattern LIST_OF_NAMES = Pattern.compile("(?:\\(\\?:|[-\\w|():]|\\.\\w)++");
     private static final int COUNT_MAX = 100;
 
     private RuleWarnings() {}
@@ -112,10 +112,11 @@ public final class RuleWarnings {
             rule.selector().matchers().stream()
                     .filter(matcher -> matcher.name().equals(GroupingKey.JOB)
                             && matcher.operator() == LabelMatcher.Operator.MATCHES
-                            && NAMES_WITH_DOTS.matcher(matcher.value()).matches())
+                            && LIST_OF_NAMES.matcher(matcher.value()).matches()
+                            && matcher.literalValues().isEmpty())
                     .forEach(matcher -> warnings.add(rules.lines().nameRule(position)
-                            + " expects its jobs only after their first run, because a dot matches any character;"
-                            + " write \\\\. for a dot"));
+                            + " expects its jobs only after their first run; to expect them before, list at most 128 whole names,"
+                            + " as in a|b, and write \\\\. for a dot"));
         }
     }
 

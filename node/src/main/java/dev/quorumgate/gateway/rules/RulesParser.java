@@ -88,6 +88,10 @@ public final class RulesParser {
             throw new InvalidRulesException("1:1: the rules have more than " + limits.bytes + " bytes" + limits.remark);
         }
         for (RulesText.Part part : RulesText.split(text)) {
+            // Without the source lines, a missing file would go unnoticed.
+            if (isFormat12 && !part.file().isEmpty()) {
+                throw new InvalidRulesException("1:1: a directory is not possible" + limits.remark);
+            }
             if (!isTooLarge && !budget.isExceeded() && errorLines.size() < ERRORS_MAX) {
                 parseFile(part);
             }

@@ -102,7 +102,8 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
                         Math.max(
                                 ChronoUnit.NANOS.between(Instant.EPOCH, now),
                                 view.position().timeNanos()),
-                        true);
+                        /* includesIntervals= */ true,
+                        /* includesListedJobs= */ true);
         Rules oldRules = view.rules().document();
         Map<Effect, List<GroupingKey>> affected = new EnumMap<>(Effect.class);
         for (Effect effect : Effect.values()) {

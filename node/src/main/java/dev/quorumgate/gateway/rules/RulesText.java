@@ -54,7 +54,11 @@ public final class RulesText {
                 throw new IOException("the name of '" + file + "' has a control character");
             }
             String text = normalizeLineEndings(BoundedFileReader.readText(file, BYTES_MAX));
-            joined.append(text.startsWith(HEADER) ? "" : header).append(text).append(text.endsWith("\n") ? "" : "\n");
+            if (HEADER_LINE.matcher(text).find()) {
+                throw new IOException("'" + file + "' has a line '" + HEADER
+                        + "NAME' from 'rules get'; save each part as its own file, without that line");
+            }
+            joined.append(header).append(text).append(text.endsWith("\n") ? "" : "\n");
             if (joined.length() > BYTES_MAX) {
                 throw new IOException("the files in '" + path + "' have more than " + BYTES_MAX + " bytes together");
             }
@@ -78,8 +82,9 @@ public final class RulesText {
         List<Path> files;
         try (Stream<Path> entries = Files.list(directory)) {
             files = entries.filter(file -> FILE_NAME
-                            .matcher(String.valueOf(file.getFileName()))
-                            .matches())
+                                    .matcher(String.valueOf(file.getFileName()))
+                                    .matches()
+                            && !Files.isDirectory(file))
                     .limit(FILES_MAX + 1)
                     .sorted()
                     .toList();

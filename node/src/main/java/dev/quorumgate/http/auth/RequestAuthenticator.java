@@ -5,10 +5,12 @@ import dev.quorumgate.common.tls.CertificateNames;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.view.StateView;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +32,7 @@ public final class RequestAuthenticator implements AutoCloseable {
     private final PasswordVerifier passwordVerifier = new PasswordVerifier();
     private final Optional<RateLimit> rateLimit;
     private final FailedLogins failedLogins;
-    private final Supplier<Rules> rules;
+    private final Supplier<StateView> latestView;
 
     /** The reason why a request is rejected, with its HTTP status and message. */
     public enum Denial {
@@ -86,10 +88,11 @@ public final class RequestAuthenticator implements AutoCloseable {
      * Creates the authenticator.
      *
      * @param webConfig supplies the current web configuration. The rate limit is read only once, at startup
-     * @param rules supplies this node's copy of the rules, which say whether a client may skip its password
+     * @param latestView supplies this node's copy of the rules, which say whether a client may skip its password
      */
-    public RequestAuthenticator(Supplier<WebConfigFile.State> webConfig, Supplier<Rules> rules, NodeMetrics metrics) {
-        this.rules = rules;
+    public RequestAuthenticator(
+            Supplier<WebConfigFile.State> webConfig, Supplier<StateView> latestView, NodeMetrics metrics) {
+        this.latestView = latestView;
         this.webConfig = webConfig;
         this.failedLogins = new FailedLogins(metrics);
         this.rateLimit = webConfig
@@ -140,8 +143,11 @@ public final class RequestAuthenticator implements AutoCloseable {
 
     /** The handlers check the permission for each group. Reads without such a check must not open to mere senders. */
     private boolean admitsWithoutPassword(boolean isWrite) {
-        Rules current = rules.get();
-        return current.admitsAnonymousClients()
+        StateView view = latestView.get();
+        Rules current = view.rules().document();
+        // An older member may have accepted the entry as a user's, and older entries would add the grants of '*'.
+        return view.logFormat() >= LogFormat.LASTING_RUNS
+                && current.admitsAnonymousClients()
                 && (isWrite
                         || Permissions.of(current, Grant.UNAUTHENTICATED)
                                 .checkForAnyGroup(Permission.SCRAPE)

@@ -7,6 +7,7 @@ import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
 import io.javalin.http.Context;
 import io.javalin.security.RouteRole;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -55,9 +56,16 @@ public enum RouteGuard implements RouteRole {
             if (csrf.isCrossOrigin(ctx)) {
                 cors.checkCrossOriginPush(ctx);
             }
-        } else if (guards.contains(SAME_SITE)
-                || (guards.contains(SAME_SITE_IF_AUTHENTICATED) && Grant.isIdentified(Requests.userNames(ctx)))) {
+        } else if (guards.contains(SAME_SITE) || (guards.contains(SAME_SITE_IF_AUTHENTICATED) && hasCredentials(ctx))) {
             csrf.rejectIfCrossSite(ctx);
         }
+    }
+
+    /** A client that has skipped its password may still have needed the browser's certificate. */
+    private static boolean hasCredentials(Context ctx) {
+        List<String> userNames = Requests.userNames(ctx);
+        return userNames.equals(Grant.UNAUTHENTICATED)
+                ? AuthHandler.clientCertificate(Requests.originalRequest(ctx)).isPresent()
+                : !userNames.isEmpty();
     }
 }

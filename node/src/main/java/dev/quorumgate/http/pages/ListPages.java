@@ -131,14 +131,12 @@ final class ListPages {
 
     void sendRulesPage(Context ctx, PageLayout layout, PageData data)
             throws IOException, InvalidParameterException, SelectorTooExpensiveException {
-        RulesPage page = RulesPage.of(
-                data,
-                readSearchParameter(ctx),
-                parseOffset(ctx),
-                parseParameters(ctx, "rule")
-                        .longValue("rule", 1, Integer.MAX_VALUE)
-                        .orElse(0));
-        if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(page.file(), page.deviatingMembers()))) {
+        List<?> files = List.of(data.members().governingRulesFile(), RulesPage.findDeviatingMembers(data));
+        if (!PageResponse.trySendNotModified(ctx, layout, data, files)) {
+            long ruleNumber = parseParameters(ctx, "rule")
+                    .longValue("rule", 1, Integer.MAX_VALUE)
+                    .orElse(0);
+            RulesPage page = RulesPage.of(data, readSearchParameter(ctx), parseOffset(ctx), ruleNumber);
             PageResponse.send(ctx, 200, PageRenderer.renderRules(layout, page));
         }
     }

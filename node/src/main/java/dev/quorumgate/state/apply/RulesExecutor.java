@@ -61,7 +61,10 @@ final class RulesExecutor {
         }
         delta.setRules(delta.rules()
                 .withDocument(
-                        change.document(), entry.timeNanos(), entry.format().expectsJobsByInterval())
+                        change.document(),
+                        entry.timeNanos(),
+                        entry.format().expectsJobsByInterval(),
+                        entry.format().expectsListedJobs())
                 .with(counted.usage()));
         return Outcome.ACCEPTED;
     }

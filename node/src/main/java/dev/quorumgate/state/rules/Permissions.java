@@ -2,6 +2,7 @@ package dev.quorumgate.state.rules;
 
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.SelectorIndex;
 import dev.quorumgate.state.select.SelectorMatcher;
@@ -159,6 +160,15 @@ public final class Permissions {
     /** Returns whether a single grant certainly gives the permission for every group that the selector can match. */
     public boolean isAllowedForAll(Permission permission, GroupSelector selector) {
         return hasGrant(index -> index.findCandidates(selector), permission, granted -> granted.includes(selector));
+    }
+
+    /** Returns whether a single grant gives the permission for every group of a job. */
+    public boolean isAllowedForJob(Permission permission, String job) {
+        return hasGrant(
+                index -> index.findCandidates(List.of(new Label(GroupingKey.JOB, job))),
+                permission,
+                selector -> selector.matchers().stream()
+                        .allMatch(matcher -> matcher.name().equals(GroupingKey.JOB) && matcher.matches(job)));
     }
 
     /**

@@ -61,6 +61,10 @@ public final class Rules {
     private final List<Integer> limitedRules;
     private final boolean recordsRuns;
     private final Map<String, List<Integer>> rulesByExpectedJob = new LinkedHashMap<>();
+    private final Map<ListedJob, Integer> listedJobs = new LinkedHashMap<>();
+
+    /** A job that a rule expects through a list of names. */
+    public record ListedJob(int ruleIndex, String job) {}
 
     /**
      * A rule's schedule for one job, which must run even if it has no groups.
@@ -113,6 +117,9 @@ public final class Rules {
                 rulesByExpectedJob
                         .computeIfAbsent(job, any -> new ArrayList<>(1))
                         .add(i);
+                if (rules.get(i).selector().exactJobName().isEmpty()) {
+                    listedJobs.put(new ListedJob(i, job), listedJobs.size());
+                }
             }
         }
     }
@@ -206,6 +213,11 @@ public final class Rules {
     /** Returns the jobs that must run even if they have no groups. See {@link Rule#expectedJobs}. */
     public Set<String> expectedJobs() {
         return Collections.unmodifiableSet(rulesByExpectedJob.keySet());
+    }
+
+    /** Returns the jobs of all lists in document order, each with its position. */
+    public Map<ListedJob, Integer> listedJobs() {
+        return Collections.unmodifiableMap(listedJobs);
     }
 
     /** Returns the rules that expect a job, even if an earlier rule overrides their schedule. */

@@ -127,6 +127,8 @@ public final class GroupSelector {
         List<LabelMatcher> onJob =
                 matchers.stream().filter(GroupSelector::isOnJob).toList();
         return onJob.stream()
+                // An optional part, as in db-?backup, allows spellings of which only one may exist.
+                .filter(matcher -> !matcher.value().replace("(?:", "(").contains("?"))
                 .flatMap(matcher -> matcher.literalValues().stream())
                 .distinct()
                 .filter(job -> !job.isEmpty() && onJob.stream().allMatch(matcher -> matcher.matches(job)))

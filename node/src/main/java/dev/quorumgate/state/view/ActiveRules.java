@@ -16,13 +16,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The rules in effect in a view, with the state needed to enforce them.
  *
  * @param version the number of rule changes, or 0 if the cluster never had rules
- * @param scheduledSince when each rule's schedule took effect, in Unix nanoseconds, or empty if no rule has a schedule
+ * @param scheduledSince when each rule's schedule took effect, in Unix nanoseconds, or empty if no rule has a schedule.
+ *     From log format 13 on, the times of the {@linkplain Rules#listedJobs listed jobs} follow
  * @param usage the usage of each rule in order, or zero for a rule without limits. Derived data, excluded from the
  *     state hash
  * @param hash the rules' contribution to the state hash, or 0 if the cluster never had rules. Derived data, which every
@@ -51,23 +53,25 @@ public record ActiveRules(
      * Returns the next version of the rules, with zero usage until the groups have been counted.
      *
      * @param includesIntervals true to record start times for interval schedules as well as cron schedules
+     * @param includesListedJobs true to record a start time for each job of a list
      */
-    public ActiveRules withDocument(Rules next, long timeNanos, boolean includesIntervals) {
+    public ActiveRules withDocument(Rules next, long timeNanos, boolean includesIntervals, boolean includesListedJobs) {
         boolean startsExpiry =
                 document.shortestExpiry().isEmpty() && next.shortestExpiry().isPresent();
         return new ActiveRules(
                 next,
                 version + 1,
                 startsExpiry ? clock.restartAt(timeNanos) : clock,
-                computeScheduleStarts(next, timeNanos, includesIntervals),
+                computeScheduleStarts(next, timeNanos, includesIntervals, includesListedJobs),
                 zeroUsage(next));
     }
 
     /**
      * Returns when each new rule's schedule took effect. An unchanged schedule keeps its start time, so that frequent
-     * edits to other rules cannot hide a job that has never run.
+     * edits to other rules, or to other names of its list, cannot hide a job that has never run.
      */
-    private List<Long> computeScheduleStarts(Rules next, long timeNanos, boolean includesIntervals) {
+    private List<Long> computeScheduleStarts(
+            Rules next, long timeNanos, boolean includesIntervals, boolean includesListedJobs) {
         if (next.list().stream()
                 .noneMatch(rule -> rule.schedule()
                         .filter(schedule -> includesIntervals || schedule.hasCron())
@@ -75,13 +79,38 @@ public record ActiveRules(
             return List.of();
         }
         Map<List<?>, Long> previousStarts = new HashMap<>();
-        for (int i = 0; i < scheduledSince.size(); i++) {
+        for (int i = 0; i < document.list().size() && !scheduledSince.isEmpty(); i++) {
             Rule rule = document.list().get(i);
             previousStarts.putIfAbsent(List.of(rule.selector(), rule.schedule()), scheduledSince.get(i));
         }
-        return next.list().stream()
-                .map(rule -> previousStarts.getOrDefault(List.of(rule.selector(), rule.schedule()), timeNanos))
+        Stream<List<?>> schedules = next.list().stream().map(rule -> List.of(rule.selector(), rule.schedule()));
+        if (includesListedJobs) {
+            for (Rules.ListedJob listed : document.listedJobs().keySet()) {
+                if (!scheduledSince.isEmpty()) {
+                    previousStarts.putIfAbsent(
+                            scheduleOf(listed, document), scheduledSinceOf(listed.ruleIndex(), listed.job()));
+                }
+            }
+            schedules = Stream.concat(
+                    schedules, next.listedJobs().keySet().stream().map(listed -> scheduleOf(listed, next)));
+        }
+        return schedules
+                .map(schedule -> previousStarts.getOrDefault(schedule, timeNanos))
                 .toList();
+    }
+
+    private static List<?> scheduleOf(Rules.ListedJob listed, Rules rules) {
+        Rule rule = rules.list().get(listed.ruleIndex());
+        return List.of(rule.selector().narrowToJob(listed.job()), rule.schedule());
+    }
+
+    /** Returns when a rule's schedule took effect for a job, in Unix nanoseconds, or 0 if that is unknown. */
+    public long scheduledSinceOf(int ruleIndex, String job) {
+        int ruleCount = document.list().size();
+        Integer listed = scheduledSince.size() > ruleCount
+                ? document.listedJobs().get(new Rules.ListedJob(ruleIndex, job))
+                : null;
+        return scheduledSince.isEmpty() ? 0 : scheduledSince.get(listed == null ? ruleIndex : ruleCount + listed);
     }
 
     public ActiveRules with(List<Usage> counted) {

@@ -99,6 +99,7 @@ class RulesParserTest {
             rules:  | - {match: '{}', max_groups: 1}            | 201  | at most 200 entries
             access: | - {user: a, may: push}                    | 201  | at most 200 entries
             rules: []  | `# 345678901234567890`                 | 4000 | more than 65536 bytes
+            `--- # file: a.yml` | rules: []                     | 1    | a directory is not possible
             access: | - {user: (anonymous), may: push}          | 1    | (anonymous) is not possible
             rules:  | - {match: '{}', keep_push_time: 1h}       | 1    | needs expire_after in the same rule
             """)

@@ -72,6 +72,27 @@ class TeamRulesTest {
                 .doesNotContain("severity=&#34;warning");
     }
 
+    @Test
+    void addingNameToListHidesNoOverdueJob() throws IOException {
+        scene.backdate("5H").applyRules(PAYMENTS);
+        scene.server.useRealTime().applyRules(PAYMENTS.replace("settle|audit", "new|settle|audit"));
+
+        assertThat(scene.jobStates())
+                .hasSize(3)
+                .contains("pay-audit overdue", "pay-settle overdue")
+                .doesNotContain("pay-new overdue");
+    }
+
+    @Test
+    void moveToDirectoryKeepsEveryUser() throws IOException {
+        scene.server.applyRules("access: [{user: '*', may: scrape}, {user: search, may: push}]");
+
+        assertThat(scene.runCli("rules", "apply", directory.toString()).err())
+                .contains("without the access entries of \"search\"");
+        write("30-old.yml", "access:\n- {user: search, match: '{job=\"\"}', may: push}");
+        assertThat(scene.runCli("rules", "diff", directory.toString()).err()).doesNotContain("without the");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
             job=~"a|b"            ; a b
@@ -79,6 +100,7 @@ class TeamRulesTest {
             job=~"a|b", job!="b"  ; a
             job=~"a|b", zone="eu" ; a b
             job=~"a|a-.*"         ; ''
+            job=~"db-?backup"     ; ''
             job=~"(?i)a|b"        ; ''
             job!~"a|b"            ; ''
             """)

@@ -95,10 +95,7 @@ public final class JobPolicyFactory {
                 : new JobPolicy.ScheduleKey(
                         rules().list().get(ruleIndex).schedule(),
                         Optional.of(ruleIndex + 1),
-                        activeRules.scheduledSince().isEmpty()
-                                ? 0
-                                : TimeUnit.NANOSECONDS.toSeconds(
-                                        activeRules.scheduledSince().get(ruleIndex)));
+                        TimeUnit.NANOSECONDS.toSeconds(activeRules.scheduledSinceOf(ruleIndex, key.job())));
         JobSettings ruleSettings = new JobSettings(
                 false,
                 scheduleKey.spec().filter(any -> ruleIndex >= 0),
@@ -107,7 +104,7 @@ public final class JobPolicyFactory {
                 findRuleSetting(key, Rule::failAfter),
                 findRunLabels(key));
         return policies.computeIfAbsent(
-                List.of(ruleIndex, ruleSettings, pingSettings),
+                List.of(ruleIndex, scheduleKey.appliedAtSeconds(), ruleSettings, pingSettings),
                 any -> JobPolicy.of(scheduleKey, ruleSettings, pingSettings));
     }
 

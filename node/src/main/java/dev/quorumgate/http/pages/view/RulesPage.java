@@ -118,9 +118,16 @@ public record RulesPage(
                 paging,
                 permissions.isAllowedForAll(Permission.SCRAPE),
                 file,
-                file.isEmpty()
-                        ? List.of()
-                        : data.members().findMembersWithOtherRulesFile(RulesFile.hash(rules.text())));
+                findDeviatingMembers(data));
+    }
+
+    /** Returns the members whose file is invalid, or differs from the rules in effect. */
+    public static List<String> findDeviatingMembers(PageData data) {
+        return data.members().governingRulesFile().isEmpty()
+                ? List.of()
+                : data.members()
+                        .findMembersWithOtherRulesFile(RulesFile.hash(
+                                data.stateView().rules().document().text()));
     }
 
     private static <T> List<T> slice(List<T> rows, int rowsBefore, Paging paging) {
