@@ -219,7 +219,7 @@ final class RulesCalls {
             ApplyRulesReply.Match.Builder rule = reply.addRulesBuilder()
                     .setUnchanged(oldRules.contains(match.rule()))
                     .setSource(lines.ofRule(i)
-                            .filter(line -> !line.file().isEmpty())
+                            .filter(SourceLines.Line::hasFile)
                             .map(String::valueOf)
                             .orElse(""))
                     .setSelector(match.rule().selector().toString())

@@ -82,7 +82,7 @@ public final class BoundedYamlParser extends ParserImpl {
         return new CompactComposer(new BoundedYamlParser(text, options, budget), options);
     }
 
-    /** Halves the memory of scalars, which otherwise keep their own copy of each key, and two positions. */
+    /** Reduces the memory of scalars, which otherwise keep their own copy of each key, and two positions. */
     private static final class CompactComposer extends Composer {
         private final Map<String, String> texts = new HashMap<>();
 

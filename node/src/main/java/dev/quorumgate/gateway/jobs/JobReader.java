@@ -23,7 +23,6 @@ import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.state.select.GroupSelector;
-import dev.quorumgate.state.select.SelectorIndex;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Placeholders;
 import dev.quorumgate.state.view.StateView;
@@ -34,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,7 +42,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -135,18 +134,14 @@ final class JobReader {
         Rules rules = policies.rules();
         Set<Integer> unmet = new HashSet<>();
         rules.findExpectations(job).forEach(rule -> unmet.add(rule.ruleIndex()));
-        Function<GroupRuns, List<Integer>> unmetRulesOf = group -> unmet.isEmpty()
-                ? List.of()
-                : IntStream.of(rules.index().findMatches(group.key()))
-                        .filter(unmet::contains)
-                        .boxed()
-                        .toList();
         if (!unmet.isEmpty()) {
-            groups.findChecks(group -> !group.isDeleted() && unmet.removeAll(unmetRulesOf.apply(group)))
+            groups.findChecks(group -> !group.isDeleted() && rules.removeMatching(unmet, group.key()))
                     .forEach(sampler::include);
         }
         if (!unmet.isEmpty()) {
-            groups.findChecks(group -> !unmetRulesOf.apply(group).isEmpty()).forEach(sampler::include);
+            groups.findChecks(group ->
+                            IntStream.of(rules.index().findMatches(group.key())).anyMatch(unmet::contains))
+                    .forEach(sampler::include);
         }
     }
 
@@ -253,7 +248,7 @@ final class JobReader {
                 redactor);
     }
 
-    /** Returns a hash of the data from which a job's status is evaluated, except what is in the trash. */
+    /** Returns a hash of the inputs to a job's status. Of the trash, it covers only whether the job has entries. */
     long fingerprintOf(String job) {
         long[] sum = {readWithoutChecks(job, 1, redactor()).fingerprint() + (hasTrash(job) ? 1 : 0)};
         forEachRelevantGroup(job, (group, presence, policy) -> sum[0] += JobGroups.fingerprintOf(group, presence));
@@ -339,15 +334,12 @@ final class JobReader {
         long jobLastRunNanos = TimeUnit.SECONDS.toNanos(
                 pushHistoryOf(job).map(PushHistory::lastPushSeconds).orElse(0L));
         List<Check> placeholders = new ArrayList<>();
-        SelectorIndex index = policies.rules().index();
-        Set<Integer> metRules = new HashSet<>();
-        keys.forEach(key -> IntStream.of(index.findMatches(key)).forEach(metRules::add));
-        List<Rules.Expectation> unmet = expectingRules.stream()
-                .filter(rule -> !metRules.contains(rule.ruleIndex()))
-                .toList();
+        Map<Integer, Rules.Expectation> unmet = new LinkedHashMap<>();
+        expectingRules.forEach(rule -> unmet.put(rule.ruleIndex(), rule));
+        keys.forEach(key -> policies.rules().removeMatching(unmet.keySet(), key));
         boolean coversJob = keys.isEmpty() && expectingRules.size() == 1;
         Map<Integer, Long> lastRunByRule = unmet.isEmpty() || coversJob ? Map.of() : findLastRunsByRule(job, checks);
-        for (Rules.Expectation rule : unmet) {
+        for (Rules.Expectation rule : unmet.values()) {
             placeholders.add(createPlaceholderCheck(
                     rule.selector().commonKey(),
                     policies.policyOf(rule),

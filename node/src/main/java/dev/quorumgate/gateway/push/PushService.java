@@ -73,7 +73,6 @@ public final class PushService {
         this.appender = appender;
         this.limits = new ParseLimits(memory, settings.bodyBytesMax());
         this.bodyLimit = BodyLimit.of(settings.bodyBytesMax(), HeapBudgets.ofThisProcess());
-
         this.refusals = new RefusalRecorder(reader, appender.log(), settings.nameRules(), monitor);
     }
 

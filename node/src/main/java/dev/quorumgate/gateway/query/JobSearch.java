@@ -23,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -105,7 +104,7 @@ public final class JobSearch {
             Predicate<Group> filter) {
         groups.visitFrom(GroupingKey.ofJob(job), (key, group) -> {
             if (key.job().equals(job) && filter.test(group)) {
-                IntStream.of(rules.index().findMatches(key)).forEach(unmet::remove);
+                rules.removeMatching(unmet.keySet(), key);
             }
             return key.job().equals(job) && !unmet.isEmpty();
         });

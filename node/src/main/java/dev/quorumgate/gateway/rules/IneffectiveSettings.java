@@ -136,13 +136,15 @@ public final class IneffectiveSettings {
      * the labels that the client sends, before any are dropped.
      */
     private void checkAccess(Rule rule, String ruleSuffix) {
+        if (warnings.size() >= ACCESS_WARNINGS_MAX) {
+            return; // rules times grants could be millions of warnings
+        }
         Set<String> droppedLabels =
                 rule.aggregation().map(Aggregation::droppedLabels).orElse(Set.of());
         List<Grant> restricted = Stream.concat(droppedLabels.stream(), rule.runLabels().orElse(List.of()).stream())
                 .flatMap(label -> grantsByLabel.getOrDefault(label, List.of()).stream())
                 .toList();
-        // Rules times grants could be millions of warnings.
-        for (Grant grant : warnings.size() < ACCESS_WARNINGS_MAX ? restricted : List.<Grant>of()) {
+        for (Grant grant : restricted) {
             if (excludesJob(grant.selector(), rule.selector()) || excludesJob(rule.selector(), grant.selector())) {
                 continue;
             }

@@ -4,6 +4,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.SourceLines;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.LabelMatcher;
 import java.util.ArrayList;
@@ -82,12 +83,8 @@ public final class RuleWarnings {
         List<GroupSelector> selectors = rules.selectors().toList();
         int ruleCount = rules.list().size();
         for (int i = 0; i < selectors.size(); i++) {
-            String place = (i < ruleCount
-                            ? rules.lines().ofRule(i)
-                            : rules.lines().ofGrant(i - ruleCount))
-                    .filter(line -> !line.file().isEmpty())
-                    .map(line -> " (" + line + ")")
-                    .orElse("");
+            String place = SourceLines.formatSuffix(
+                    i < ruleCount ? rules.lines().ofRule(i) : rules.lines().ofGrant(i - ruleCount));
             for (LabelMatcher matcher : selectors.get(i).matchers()) {
                 findMistake(matcher)
                         .filter(any -> seen.add(matcher))
@@ -141,8 +138,11 @@ public final class RuleWarnings {
                                 .includes(rule.selector()))
                 .boxed()
                 .toList();
+        if (broader.isEmpty()) {
+            return;
+        }
         for (RuleKey key : RuleKey.values()) {
-            for (String setting : broader.isEmpty() ? List.<String>of() : key.settingsIn(rule)) {
+            for (String setting : key.settingsIn(rule)) {
                 broader.stream()
                         .filter(i -> key.settingsIn(rules.list().get(i)).contains(setting))
                         .findFirst()

@@ -90,12 +90,11 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
                 .filter(RuleUsage::isAtLimit)
                 .map(usage -> usage.rule().selector())
                 .toList());
-        List<GroupSelector> pushSelectors = newRules.access().stream()
+        SelectorIndex pushGrants = new SelectorIndex(newRules.access().stream()
                 .filter(grant -> grant.allows(Permission.PUSH))
                 .map(Grant::selector)
                 .distinct()
-                .toList();
-        SelectorIndex pushGrants = new SelectorIndex(pushSelectors);
+                .toList());
         ActiveRules activeRules = view.rules()
                 .withDocument(
                         newRules,
@@ -113,10 +112,7 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
                     group -> ExpiredSeriesFinder.find(group, activeRules).seriesCount() > 0;
                 case DENIED ->
                     group -> newRules.checkKeyLength(group.key()).isPresent()
-                            || (!newRules.access().isEmpty()
-                                    && IntStream.of(pushGrants.findCandidates(
-                                                    group.key().labels()))
-                                            .noneMatch(i -> pushSelectors.get(i).matches(group.key())));
+                            || (!newRules.access().isEmpty() && pushGrants.findMatches(group.key()).length == 0);
                 case AT_LIMIT -> group -> rulesAtLimit.findMatches(group.key()).length > 0;
                 case STARTS_ADDING -> group -> isAggregated(newRules, group) && !isAggregated(oldRules, group);
                 case STOPS_ADDING -> group -> wouldLoseTotals(group, oldRules, newRules);

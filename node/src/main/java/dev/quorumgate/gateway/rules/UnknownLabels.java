@@ -88,13 +88,15 @@ final class UnknownLabels {
     /** Records the labels of the matching groups until none is missing, and returns whether it has seen a group. */
     private boolean recordLabels(SortedTree<GroupingKey, Group> groups, GroupSelector selector, Selection selection)
             throws SelectorTooExpensiveException {
+        if (missingNames.isEmpty()) {
+            return false;
+        }
         boolean hasGroups = false;
         SortedTree<GroupingKey, Group> candidates = selector.exactJobName()
                 .map(job ->
                         groups.range(GroupingKey.ofJob(job), key -> key.job().equals(job)))
                 .orElse(groups);
-        for (Leaf<GroupingKey, Group> leaf :
-                missingNames.isEmpty() ? List.<Leaf<GroupingKey, Group>>of() : candidates) {
+        for (Leaf<GroupingKey, Group> leaf : candidates) {
             for (int i = 0; i < leaf.size() && !missingNames.isEmpty(); i++) {
                 if (selector.mayMatch(leaf.key(i)) && selection.isSelected(leaf.key(i))) {
                     hasGroups = true;

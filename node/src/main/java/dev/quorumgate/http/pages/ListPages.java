@@ -131,12 +131,13 @@ final class ListPages {
 
     void sendRulesPage(Context ctx, PageLayout layout, PageData data)
             throws IOException, InvalidParameterException, SelectorTooExpensiveException {
-        List<?> files = List.of(data.members().governingRulesFile(), RulesPage.findDeviatingMembers(data));
+        List<String> deviating = RulesPage.findDeviatingMembers(data);
+        List<?> files = List.of(data.members().governingRulesFile(), deviating);
         if (!PageResponse.trySendNotModified(ctx, layout, data, files)) {
             long ruleNumber = parseParameters(ctx, "rule")
                     .longValue("rule", 1, Integer.MAX_VALUE)
                     .orElse(0);
-            RulesPage page = RulesPage.of(data, readSearchParameter(ctx), parseOffset(ctx), ruleNumber);
+            RulesPage page = RulesPage.of(data, readSearchParameter(ctx), parseOffset(ctx), ruleNumber, deviating);
             PageResponse.send(ctx, 200, PageRenderer.renderRules(layout, page));
         }
     }

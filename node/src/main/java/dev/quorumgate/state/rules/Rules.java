@@ -9,6 +9,7 @@ import dev.quorumgate.state.select.SelectorIndex;
 import dev.quorumgate.state.select.SelectorMatcher;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -352,6 +353,15 @@ public final class Rules {
     @Override
     public String toString() {
         return rules + " " + access;
+    }
+
+    /** Removes the rules that match a group from a collection of rule indexes, and returns whether it had any. */
+    public boolean removeMatching(Collection<Integer> ruleIndexes, GroupingKey key) {
+        int size = ruleIndexes.size();
+        if (size > 0) {
+            IntStream.of(index.findMatches(key)).forEach(ruleIndexes::remove);
+        }
+        return ruleIndexes.size() < size;
     }
 
     /** Returns whether no rule except the given one expects a job. */

@@ -18,9 +18,13 @@ public record SourceLines(List<Line> rules, List<Line> access) {
      * @param file the name within the rules directory, or an empty string if the document is a single file
      */
     public record Line(String file, int number) {
+        public boolean hasFile() {
+            return !file.isEmpty();
+        }
+
         @Override
         public String toString() {
-            return (file.isEmpty() ? "line " : file + ":") + number;
+            return (hasFile() ? file + ":" : "line ") + number;
         }
     }
 
@@ -39,10 +43,11 @@ public record SourceLines(List<Line> rules, List<Line> access) {
 
     /** Names a rule by its number and, in a document of several files, by its file and line. */
     public String nameRule(int position) {
-        return "rule " + (position + 1)
-                + ofRule(position)
-                        .filter(line -> !line.file.isEmpty())
-                        .map(line -> " (" + line + ")")
-                        .orElse("");
+        return "rule " + (position + 1) + formatSuffix(ofRule(position));
+    }
+
+    /** Returns {@code " (FILE:LINE)"}, or an empty string unless the document has several files. */
+    public static String formatSuffix(Optional<Line> line) {
+        return line.filter(Line::hasFile).map(each -> " (" + each + ")").orElse("");
     }
 }

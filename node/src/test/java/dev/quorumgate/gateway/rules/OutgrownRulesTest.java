@@ -18,6 +18,7 @@ import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.ActiveRules;
 import java.time.Instant;
+import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,7 +73,12 @@ class OutgrownRulesTest {
     void rulesPageCountsGroups() throws InvalidParameterException, SelectorTooExpensiveException {
         ClusterView members = ClusterView.of(SampleReport.MEMBERS, Stream.empty());
 
-        assertThat(RulesPage.of(PageData.of(replica.view(), members, Permissions.ALL, Instant.now()), "", 0, 0)
+        assertThat(RulesPage.of(
+                                PageData.of(replica.view(), members, Permissions.ALL, Instant.now()),
+                                "",
+                                0,
+                                0,
+                                List.of())
                         .rows())
                 .extracting(RulesPage.Row::groupCount)
                 .containsExactly(0, GROUPS);

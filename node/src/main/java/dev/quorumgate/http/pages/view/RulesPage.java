@@ -83,8 +83,10 @@ public record RulesPage(
      *
      * @param search words, each of which must occur in a row, or be the name of a job that the row applies to
      * @param ruleNumber the rule whose page to show regardless of the offset, or 0
+     * @param deviatingMembers the result of {@link #findDeviatingMembers}, which hashes the whole document
      */
-    public static RulesPage of(PageData data, String search, long offset, long ruleNumber)
+    public static RulesPage of(
+            PageData data, String search, long offset, long ruleNumber, List<String> deviatingMembers)
             throws InvalidParameterException, SelectorTooExpensiveException {
         List<String> words = Stream.of(search.split("\\s+", -1))
                 .filter(word -> !word.isEmpty())
@@ -118,7 +120,7 @@ public record RulesPage(
                 paging,
                 permissions.isAllowedForAll(Permission.SCRAPE),
                 file,
-                findDeviatingMembers(data));
+                deviatingMembers);
     }
 
     /** Returns the members whose file is invalid, or differs from the rules in effect. */
