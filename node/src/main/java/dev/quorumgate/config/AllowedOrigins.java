@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The origins that may push from a browser, as configured by {@code --web.cors.origin}.
+ * The origins that may push and read {@code /api/v1} from a browser, as configured by {@code --web.cors.origin}.
  *
  * @param pattern the regular expression, which must match the whole origin, as in Prometheus
  * @param literals the pattern's top-level alternatives, as unescaped strings

@@ -30,7 +30,7 @@ enum Flag {
                     + " addresses, the client address is read from X-Forwarded-For."),
     WEB_CORS_ORIGIN(
             "--web.cors.origin=",
-            "Fully anchored regular expression for the origins that may push from a browser, such as"
+            "Fully anchored regular expression for the origins that may push and read /api/v1 from a browser, such as"
                     + " https://shop.example. If set, pushes from other origins are rejected."),
     WEB_TELEMETRY_PATH("--web.telemetry-path=/metrics", "Path under which to expose metrics."),
     WEB_EXTERNAL_URL(

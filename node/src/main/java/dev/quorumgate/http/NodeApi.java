@@ -221,7 +221,7 @@ public final class NodeApi {
     }
 
     private void registerApiV1Routes(RoutesConfig routes) {
-        ApiV1Routes api = new ApiV1Routes(reads, node.info());
+        ApiV1Routes api = new ApiV1Routes(reads, node.info(), web.corsOrigins());
 
         routes.get("/api/v1/metrics", api::serveMetrics, HandlerLabel.of("api/v1/metrics"));
         Handler status = ctx -> {

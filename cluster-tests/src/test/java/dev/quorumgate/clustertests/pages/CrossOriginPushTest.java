@@ -59,6 +59,7 @@ class CrossOriginPushTest {
         assertThat(fetch(browser, group, put)).startsWith("200 a push with this Idempotency-Key was added before");
         assertThat(fetch(browser, group, "method: 'POST', body: 'm one\\n'")).isEqualTo("400");
         assertThat(fetch(browser, group, "method: 'DELETE'")).isEqualTo(FAILED);
+        assertThat(fetch(browser, node.url() + "/api/v1/metrics", "body: null")).isEqualTo("200");
         assertClickCount(withPassword, 2);
         browser.runScript("navigator.sendBeacon(arguments[0], arguments[1])", group, CLICK);
         Await.untilAsserted("the beacon is counted", () -> assertClickCount(withPassword, 3));
@@ -66,6 +67,7 @@ class CrossOriginPushTest {
         browser.navigateTo(deniedOrigin);
         assertThat(fetch(browser, group, "method: 'POST'")).isEqualTo(FAILED);
         assertThat(fetch(browser, group, put.replace("k1", "k2"))).isEqualTo(FAILED);
+        assertThat(fetch(browser, node.url() + "/api/v1/metrics", "body: null")).isEqualTo(FAILED);
         assertClickCount(withPassword, 3);
 
         Files.writeString(webConfig, USERS);

@@ -43,14 +43,12 @@ public final class PushAdmission implements WriteAdmission {
     }
 
     /**
-     * Returns the trash size limit, which is 0 while pushes are rejected, because operators then delete groups to free
-     * space.
+     * Returns the trash size limit. It also applies while pushes are rejected, when jobs still delete their groups and
+     * operators delete in a hurry. The quota of a full heap is small enough for a deletion to free memory.
      */
     @Override
     public long trashBytesMax() {
-        return limits.refusal().isPresent()
-                ? 0
-                : Math.min(trashBytes, tableQuota().trashBytes());
+        return Math.min(trashBytes, tableQuota().trashBytes());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.quorumgate.common.grpc;
 
 import dev.quorumgate.common.tls.HandshakeFailureLogger;
+import dev.quorumgate.common.tls.PeerTrustManager;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
@@ -9,13 +10,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateException;
-import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +22,8 @@ final class ServiceAuthorizer {
     private static final String PEER_SERVICE_PREFIX = "quorumgate.peer.";
     private static final Attributes.Key<CallerRole> CALLER = Attributes.Key.create("quorumgate-caller");
 
-    private final X509ExtendedTrustManager memberTrust;
-    private final X509ExtendedTrustManager operatorTrust;
+    private final PeerTrustManager memberTrust;
+    private final PeerTrustManager operatorTrust;
     private final HandshakeFailureLogger failureLogger;
 
     private enum CallerRole {
@@ -81,8 +77,7 @@ final class ServiceAuthorizer {
                     "this port needs a client certificate; run the command with --tls-dir, or --tls-cert-file and --tls-key-file");
         }
         if (caller == CallerRole.STRANGER) {
-            return Status.UNAUTHENTICATED.withDescription(
-                    "the client certificate has expired, or its CA is no longer trusted");
+            return Status.UNAUTHENTICATED.withDescription(PeerTrustManager.NO_LONGER_TRUSTED);
         }
         if (caller == CallerRole.OPERATOR && method.startsWith(PEER_SERVICE_PREFIX)) {
             return Status.PERMISSION_DENIED.withDescription(
@@ -91,32 +86,20 @@ final class ServiceAuthorizer {
         return Status.OK;
     }
 
-    /**
-     * Determines a client's role from its certificate. The certificate is validated again, because a resumed TLS
-     * session may be hours old.
-     */
     private CallerRole authenticate(@Nullable SSLSession session) {
-        if (session == null) {
+        if (session == null || !hasClientCertificate(session)) {
             return CallerRole.NOBODY;
         }
-        X509Certificate[] chain;
-        try {
-            Certificate[] presented = session.getPeerCertificates();
-            chain = Arrays.copyOf(presented, presented.length, X509Certificate[].class);
-        } catch (SSLPeerUnverifiedException e) {
-            return CallerRole.NOBODY;
-        }
-        if (isTrusted(memberTrust, chain)) {
+        if (memberTrust.trustsClientOf(session)) {
             return CallerRole.MEMBER;
         }
-        return isTrusted(operatorTrust, chain) ? CallerRole.OPERATOR : CallerRole.STRANGER;
+        return operatorTrust.trustsClientOf(session) ? CallerRole.OPERATOR : CallerRole.STRANGER;
     }
 
-    private static boolean isTrusted(X509ExtendedTrustManager trust, X509Certificate[] chain) {
+    private static boolean hasClientCertificate(SSLSession session) {
         try {
-            trust.checkClientTrusted(chain, "UNKNOWN");
-            return true;
-        } catch (CertificateException e) {
+            return session.getPeerCertificates().length > 0;
+        } catch (SSLPeerUnverifiedException e) {
             return false;
         }
     }

@@ -3,12 +3,16 @@ package dev.quorumgate.common.tls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -22,6 +26,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * which is necessary for newly loaded files and for resumed sessions.
  */
 public final class PeerTrustManager extends TrustManagerAdapter {
+    /** The reason to give a client that {@link #trustsClientOf} rejects after a successful handshake. */
+    public static final String NO_LONGER_TRUSTED = "the client certificate has expired, or its CA is no longer trusted";
+
     private final List<Supplier<CaFile>> files;
     private final boolean acceptsOperators;
 
@@ -63,6 +70,20 @@ public final class PeerTrustManager extends TrustManagerAdapter {
     public PeerTrustManager withCasFrom(PeerTrustManager other) {
         return new PeerTrustManager(
                 Stream.concat(files.stream(), other.files.stream()).distinct().toList(), acceptsOperators);
+    }
+
+    /**
+     * Returns whether the session has a client certificate that is trusted now. A resumed session may be a day old, and
+     * its handshake checks no certificate.
+     */
+    public boolean trustsClientOf(SSLSession session) {
+        try {
+            Certificate[] chain = session.getPeerCertificates();
+            checkClientTrusted(Arrays.copyOf(chain, chain.length, X509Certificate[].class), "UNKNOWN");
+            return true;
+        } catch (SSLPeerUnverifiedException | CertificateException e) {
+            return false;
+        }
     }
 
     @Override

@@ -74,7 +74,8 @@ public final class PushMonitor {
                 Instant.now(),
                 nodeName,
                 client.remoteAddress(),
-                client.request().method() + " " + client.request().path(),
+                client.request()
+                        .describe(refusal.groupingKey().map(GroupingKey::job).orElse("")),
                 refusal.groupingKey(),
                 refusal.isKeyPartial(),
                 refusal.status(),

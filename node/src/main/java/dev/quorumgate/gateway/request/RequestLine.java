@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.request;
 
+import java.util.regex.Pattern;
+
 /**
  * A request's method, path and query, as shown in logs and the refused push list. The path and query are not decoded.
  */
@@ -7,7 +9,19 @@ public record RequestLine(String method, String path, String query) {
     /** The placeholder for a request that is never logged. */
     public static final RequestLine NONE = new RequestLine("", "", "");
 
+    private static final Pattern PING_KEY = Pattern.compile("(?<=/ping/|/ping/job/)[\\w-]{22}(?=/)");
+
     public static RequestLine ofGrpc(String fullMethodName) {
         return new RequestLine("gRPC", "/" + fullMethodName, "");
+    }
+
+    /**
+     * Returns the method and the path, without a Healthchecks ping key, which is a secret at that service.
+     *
+     * @param job the request's job, whose name may look like a key
+     */
+    public String describe(String job) {
+        return method + " "
+                + PING_KEY.matcher(path).replaceFirst(match -> match.group().equals(job) ? job : "KEY");
     }
 }

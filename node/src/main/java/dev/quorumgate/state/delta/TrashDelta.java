@@ -196,8 +196,8 @@ public final class TrashDelta {
     }
 
     /**
-     * Evicts the oldest groups until the trash fits the log entry's size limit. Only deletions call this; otherwise any
-     * entry during a brief alarm would empty the trash.
+     * Evicts the oldest groups until the trash fits the log entry's size limit. Only deletions call this, so a leader
+     * with a smaller limit evicts nothing until then.
      */
     public void shrink() {
         if (format.supportsHistoryAndTrash()) {

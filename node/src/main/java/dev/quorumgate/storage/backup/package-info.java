@@ -10,7 +10,7 @@
  *
  * <p>The length and the CRC are four bytes each, big-endian. {@code backup.proto} defines the messages.
  *
- * <p><b>Records.</b> The frames contain the keys and values of the store ({@code docs/internals/store.md}) in key
+ * <p><b>Records.</b> The frames contain the keys and values of the store ({@code StoreKeys}) in key
  * order, not RocksDB files. A backup can therefore be verified without native code, and is independent of the RocksDB
  * version and options. {@code StoreLoader} checks restored data as it does at startup.
  *

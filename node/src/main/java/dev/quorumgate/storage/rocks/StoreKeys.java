@@ -9,31 +9,66 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Builds and parses the RocksDB keys of the store's records. The first byte is the record kind, and the kinds sort in
- * the order in which startup loads them. {@code docs/internals/store.md} lists all kinds.
+ * the order in which startup loads them. The encoding of a grouping key preserves its order, so startup is one scan.
  *
  * <p>A group's record, {@code 03 <grouping key> 00 00}, is followed by its families,
  * {@code 03 <grouping key> 00 00 <name>}. The terminator {@code 00 00} sorts before any continuation of a longer
  * grouping key. A series key consists of the family's key, {@code FF}, and the series labels.
  */
 final class StoreKeys {
+    /** {@code 01}: the {@code MetaRecord}. */
     static final byte META = 1;
+
+    /** {@code 02 name}: a {@code NameRecord}. */
     static final byte NAME = 2;
+
+    /** A {@code GroupRecord}, a {@code FamilyRecord}, or the {@code SeriesRecord} of a series that changes individually. */
     static final byte GROUP = 3;
+
+    /** Like {@link #GROUP}, for a group in the trash. */
     static final byte DELETED = 4;
+
+    /** {@code 05 job}: a {@code JobRecord}. */
     static final byte JOB = 5;
+
+    /** {@code 06}: the {@code RulesRecord}. It includes the limit usage, so that startup need not match all groups. */
     static final byte RULES = 6;
+
+    /** {@code 07 id}: a {@code KeyRecord}. */
     static final byte IDEMPOTENCY_KEY = 7;
+
+    /** {@code 08 id}: a {@code SenderRecord}, with the outcomes of a node's latest batches. */
     static final byte PROPOSER = 8;
+
+    /** {@code 09}: the {@code BacklogRecord}. */
     static final byte BACKLOG = 9;
+
+    /** {@code 0A hash}: an {@code ImportedRecord}. */
     static final byte IMPORTED = 10;
+
+    /** {@code 0B deletion key}: like {@link #DELETED}, for the series that one deletion removed from a group. */
     static final byte DELETED_SERIES = 11;
+
+    /** {@code 0C key}: the last rejected push to a nonexistent group. */
     static final byte REFUSED = 12;
-    static final byte EXPORTER = 13; // OTLP senders
-    static final byte FORGOTTEN = 14; // sender eviction watermarks
-    static final byte MARKS = 15; // sender tombstones
-    static final byte RUN_COUNTERS = 16; // run counters
-    static final byte GROUP_TOMBSTONE = 17; // group tombstones
-    static final byte DELETED_EARLIER = 18; // deleted totals whose group was deleted again
+
+    /** {@code 0D id}: the {@code ExporterRecord} of an OTLP sender. */
+    static final byte EXPORTER = 13;
+
+    /** {@code 0E partition}: a {@code ForgottenRecord}, with the watermarks of evicted senders. */
+    static final byte FORGOTTEN = 14;
+
+    /** {@code 0F page}: sender tombstones of 16 bytes each. */
+    static final byte MARKS = 15;
+
+    /** {@code 10 job}: a {@code LedgerRecord}. */
+    static final byte RUN_COUNTERS = 16;
+
+    /** {@code 11 key}: a {@code GroupRecord} without families, with the runs of an expired or deleted group. */
+    static final byte GROUP_TOMBSTONE = 17;
+
+    /** {@code 12 deletion key}: like {@link #DELETED}, for deleted totals whose group was deleted again. */
+    static final byte DELETED_EARLIER = 18;
 
     /** Separates the family name from the labels in a series key. This byte never occurs in UTF-8. */
     private static final byte LABELS = (byte) 0xFF;

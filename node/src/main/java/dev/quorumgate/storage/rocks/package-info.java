@@ -3,7 +3,7 @@
  *
  * <p>A running node does not read from the store, which exists for restarts and snapshots. The open database is a
  * disposable copy of the newest checkpoint, plus later changes from the log. The Raft log serves as its write-ahead
- * log. {@code docs/internals/store.md} describes the keys and the rationale. Start at
+ * log. {@code docs/internals/store.md} gives the rationale. Start at
  * {@link dev.quorumgate.storage.rocks.GroupStore}.
  */
 @NullMarked

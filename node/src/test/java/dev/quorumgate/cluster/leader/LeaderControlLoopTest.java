@@ -227,6 +227,14 @@ class LeaderControlLoopTest {
     }
 
     @Test
+    void keepsTrashWhilePushesAreRejected() {
+        runRounds(1, n2.alarm(Alarm.Kind.NOSPACE, ""), n3.alarm(Alarm.Kind.NOSPACE, ""), n4);
+
+        assertThat(admission.pushRejectionReason()).isPresent();
+        assertThat(admission.trashBytesMax()).isEqualTo(quotaForHeap(HEAP).trashBytes());
+    }
+
+    @Test
     void localAlarmRejectsPushesOnlyOnLeader() {
         registry.raise(Alarm.Kind.NOMEMORY, "n1", "");
         poll();

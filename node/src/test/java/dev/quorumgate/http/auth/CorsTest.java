@@ -115,7 +115,9 @@ class CorsTest {
     }
 
     @Test
-    void doesNotChangeCorsHeadersOfReadEndpoints() throws IOException {
+    void allowedOriginReadsOnlyApiV1() throws IOException {
+        assertThat(corsHeaders(unsecured.get("/api/v1/metrics", "Origin: https://elsewhere.example")))
+                .isEmpty();
         assertThat(corsHeaders(unsecured.get("/metrics", FROM_SHOP))).isEmpty();
         assertThat(corsHeaders(unsecured.get("/api/v2/groups", FROM_SHOP))).isEmpty();
         assertThat(unsecured.get("/api/v1/metrics", FROM_SHOP).header(ALLOW_ORIGIN))

@@ -71,6 +71,22 @@ class HealthchecksUrlTest {
                 .doesNotContain(KEY);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        KEY + "/payroll, KEY/payroll",
+        "job/" + KEY + "/payroll/0, job/KEY/payroll/0",
+        "job/nightly-database-dumps/0, job/nightly-database-dumps/0"
+    })
+    void refusedPushesHideKeyButNotJobOfSameLength(String path, String shown) throws IOException {
+        server.applyRules("access: [{user: '*', may: scrape}]");
+
+        assertThat(server.get("/ping/" + path).status()).isEqualTo(403);
+
+        assertThat(server.get("/api/v2/refused-pushes").text())
+                .contains("GET /ping/" + shown)
+                .doesNotContain(KEY);
+    }
+
     @Test
     void accessRulesMatchSlugAndProject() throws IOException {
         server.applyRules("access: [{user: '*', match: '{job=\"backup\", project=\"" + PROJECT + "\"}', may: push}]");

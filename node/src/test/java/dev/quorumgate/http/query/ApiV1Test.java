@@ -243,7 +243,7 @@ class ApiV1Test extends SharedServer {
                 "OPTIONS /api/v1/",
                 "OPTIONS /api/v1/no/such/thing"
             })
-    void allowsCrossOriginRequests(String request) throws IOException {
+    void sendsCorsHeadersOfPushgateway(String request) throws IOException {
         String[] parts = request.split(" ", -1);
 
         Reply reply = server.request(parts[0], parts[1], "");
@@ -262,6 +262,15 @@ class ApiV1Test extends SharedServer {
         } else {
             assertThat(reply.header("Content-Type")).isEqualTo("application/json");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/api/v1/metrics", "/api/v1/status"})
+    void pagesOfOtherSitesCannotRead(String path) throws IOException {
+        Reply reply = server.get(path, "Origin: https://elsewhere.example");
+
+        assertThat(reply.status()).isEqualTo(200);
+        assertThat(reply.hasHeader("Access-Control-Allow-Origin")).isFalse();
     }
 
     @ParameterizedTest(name = "{0}")

@@ -3,7 +3,10 @@ package dev.quorumgate.cluster.raft.ratis;
 import dev.quorumgate.common.tls.CipherOrder;
 import dev.quorumgate.common.tls.HandshakeFailureLogger;
 import dev.quorumgate.common.tls.MutualTls;
+import dev.quorumgate.common.tls.PeerTrustManager;
+import java.util.Optional;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSession;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
@@ -54,6 +57,13 @@ public final class RatisTls {
     public void configureServer(NettyServerBuilder builder) {
         builder.protocolNegotiator(
                 new LoggingTlsNegotiator(InternalProtocolNegotiators.serverTls(buildServerContext())));
+    }
+
+    /** Returns why an incoming connection may make no calls, although its handshake has succeeded. */
+    public Optional<String> findRejection(SSLSession session) {
+        return tls.trustManager().trustsClientOf(session)
+                ? Optional.empty()
+                : Optional.of(PeerTrustManager.NO_LONGER_TRUSTED);
     }
 
     private SslContext buildServerContext() {

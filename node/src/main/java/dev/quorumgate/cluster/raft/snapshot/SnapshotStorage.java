@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>{@link SnapshotWriter} writes the snapshots. The newest snapshot's metadata is cached, because many threads read
  * it. This object's lock keeps the newest snapshot in place while it is copied.
+ *
+ * <p>Once Ratis syncs a received snapshot itself, only the verification is needed.
  */
 public final class SnapshotStorage implements StateMachineStorage, BoundedAppenders.TransferListener {
 

@@ -47,6 +47,8 @@ import org.jspecify.annotations.Nullable;
  *       may come from a short-lived earlier leader, and the follower would then reject the correct entry forever. The
  *       interceptor lowers the request's commit index.
  * </ul>
+ *
+ * <p>Remove this class only when all five cases are fixed.
  */
 public final class AppendReplyInterceptor implements ServerInterceptor {
     private static final Executor RECHECK_EXECUTOR = CompletableFuture.delayedExecutor(2, TimeUnit.MILLISECONDS);

@@ -20,6 +20,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Writing the copy may also fail. This is harmless while the log contains the entry, so {@link #save} must succeed
  * before each snapshot.
+ *
+ * <p>Remove this class when Ratis keeps the old file and the log until the new file is written.
  */
 public final class ConfigurationCopy {
     public static final String FILE_NAME = "members.conf";

@@ -8,6 +8,8 @@ import org.jspecify.annotations.Nullable;
  * Corrects the Ratis flush index (the last entry on disk) during a log truncation. When a new leader replaces
  * uncommitted entries, the new entries enter the Ratis cache immediately, but the flush index is lowered only after the
  * log writer has removed the old entries. Until then, the new entries would appear to be on disk. Thread-safe.
+ *
+ * <p>Remove this class when Ratis lowers the index together with the cache, or with {@link AppendReplyInterceptor}.
  */
 public final class FlushIndexCorrector {
     private static final long NONE = Long.MAX_VALUE;

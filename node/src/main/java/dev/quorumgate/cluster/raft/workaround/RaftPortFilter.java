@@ -22,6 +22,8 @@ import org.apache.ratis.thirdparty.io.netty.channel.unix.IntegerUnixChannelOptio
  * Restricts the Raft port to replication. Ratis would otherwise serve its client and admin protocols to anyone who can
  * connect, allowing them to change the membership or delete the data. The filter also rejects requests addressed to
  * other members, and installs {@link AppendReplyInterceptor}.
+ *
+ * <p>Remove this class when Ratis can disable these protocols, and no other workaround needs an interceptor.
  */
 public final class RaftPortFilter {
     private static final String REPLICATION_SERVICE = "ratis.grpc.RaftServerProtocolService/";
@@ -79,9 +81,11 @@ public final class RaftPortFilter {
                     .intercept(new RecipientCheck(self))
                     .intercept(fencing)
                     .intercept(new ReplicationOnlyInterceptor());
-            if (tls.isEmpty() && localCallers.appliesTo(listener)) {
-                LocalCallerFilter filter = new LocalCallerFilter(localCallers);
-                builder.addTransportFilter(filter).intercept(filter); // the last interceptor runs first
+            // The last interceptor runs first.
+            if (tls.isPresent()) {
+                CallerFilter.of(tls.orElseThrow()).install(builder);
+            } else if (localCallers.appliesTo(listener)) {
+                CallerFilter.of(localCallers).install(builder);
             }
             return builder;
         });

@@ -13,6 +13,8 @@ import org.apache.ratis.thirdparty.io.grpc.StatusOr;
 /**
  * Resolves host names for Ratis channels through the {@link DnsCache}. Ratis opens new channels after each election, so
  * failover would otherwise depend on DNS. Duplicates {@code MemberNameResolver} for the gRPC classes that Ratis shades.
+ *
+ * <p>Remove this class when Ratis accepts a custom resolver.
  */
 public final class RatisNameResolver extends NameResolverProvider {
     private static final String SCHEME = "last-good-address";

@@ -21,6 +21,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The remedy is a new leader, which replicates to all members. The caller then retries the membership change on the
  * new leader. Not thread-safe.
+ *
+ * <p>Remove this class when Ratis restarts stalled appenders; see {@code LeaderStateImpl.restart}.
  */
 public final class StalledAppenderMonitor {
     private static final Logger logger = LoggerFactory.getLogger(StalledAppenderMonitor.class);

@@ -17,6 +17,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A node needs its term and vote only to avoid voting twice, and to reject leaders of earlier terms. Jumping beyond
  * the lost term achieves both, and Raft allows a node to raise its term at any time.
+ *
+ * <p>This class is needed as long as data directories of versions without {@link VoteFile} must open.
  */
 public final class VoteFileRepair {
     /**

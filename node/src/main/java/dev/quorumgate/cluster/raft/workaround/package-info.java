@@ -1,6 +1,5 @@
 /**
- * Workarounds for Ratis defects. {@code docs/internals/ratis-workarounds.md} lists each defect, and when its workaround
- * can be removed.
+ * Workarounds for Ratis defects. {@code docs/internals/ratis-workarounds.md} lists each defect.
  */
 @NullMarked
 package dev.quorumgate.cluster.raft.workaround;
