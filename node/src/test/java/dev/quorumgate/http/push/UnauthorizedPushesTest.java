@@ -65,7 +65,8 @@ class UnauthorizedPushesTest {
 
         assertThat(server.refusals.entries())
                 .extracting(RefusedPush::status, RefusedPush::job, RefusedPush::request, RefusedPush::sourceHost)
-                .containsExactly(tuple(401, job, method + " " + path, "127.0.0.1"));
+                .containsExactly(
+                        tuple(401, job, method + " " + path.replace("fqOOd6-F4MMNuCEnzTU01w", "KEY"), "127.0.0.1"));
         assertThat(server.get("/metrics", ALICE).text()).contains(COUNTER + "1\n");
         assertThat(server.log.commands()).isEmpty();
         assertThat(server.refusals.countsByJob().topJobs(1)).isEmpty();
