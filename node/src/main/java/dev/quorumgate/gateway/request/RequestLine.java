@@ -9,7 +9,10 @@ public record RequestLine(String method, String path, String query) {
     /** The placeholder for a request that is never logged. */
     public static final RequestLine NONE = new RequestLine("", "", "");
 
-    private static final Pattern PING_KEY = Pattern.compile("(?<=/ping/|/ping/job/)[\\w-]{22}(?=/)");
+    /** Matches a ping key of Healthchecks. */
+    public static final Pattern PING_KEY = Pattern.compile("[\\w-]{22}");
+
+    private static final Pattern PING_KEY_IN_PATH = Pattern.compile("(?<=/ping/|/ping/job/)" + PING_KEY + "(?=/)");
 
     public static RequestLine ofGrpc(String fullMethodName) {
         return new RequestLine("gRPC", "/" + fullMethodName, "");
@@ -22,6 +25,8 @@ public record RequestLine(String method, String path, String query) {
      */
     public String describe(String job) {
         return method + " "
-                + PING_KEY.matcher(path).replaceFirst(match -> match.group().equals(job) ? job : "KEY");
+                + PING_KEY_IN_PATH
+                        .matcher(path)
+                        .replaceFirst(match -> match.group().equals(job) ? job : "KEY");
     }
 }

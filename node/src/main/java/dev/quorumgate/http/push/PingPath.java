@@ -3,6 +3,7 @@ package dev.quorumgate.http.push;
 import com.google.common.hash.Hashing;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
+import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -21,7 +22,6 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
     static final String BASE = "/ping";
 
     private static final Pattern UUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}");
-    private static final Pattern PING_KEY = Pattern.compile("[\\w-]{22}");
     private static final int PROJECT_LENGTH = 16;
 
     /** Matches names that consist of words, unlike the random ping keys of Healthchecks. */
@@ -68,7 +68,7 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
         String first = segments.isEmpty() ? "" : segments.get(0);
         if (UUID.matcher(first).matches()) {
             segments.add(0, GroupingKey.JOB);
-        } else if (PING_KEY.matcher(first).matches() && hasSlug(segments)) {
+        } else if (RequestLine.PING_KEY.matcher(first).matches() && hasSlug(segments)) {
             // The key is a secret at Healthchecks, and labels reach dashboards and notifications.
             String digest =
                     Hashing.sha256().hashString(first, StandardCharsets.UTF_8).toString();
@@ -90,7 +90,7 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
                         && PingResult.parseHealthchecksSuffix(segments.get(3)).isPresent();
         return endsAfterSlug
                 && segments.get(0).equals(GroupingKey.JOB)
-                && PING_KEY.matcher(segments.get(1)).matches()
+                && RequestLine.PING_KEY.matcher(segments.get(1)).matches()
                 && !WORDS.matcher(segments.get(1)).matches();
     }
 

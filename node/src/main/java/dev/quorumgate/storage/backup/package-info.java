@@ -10,9 +10,9 @@
  *
  * <p>The length and the CRC are four bytes each, big-endian. {@code backup.proto} defines the messages.
  *
- * <p><b>Records.</b> The frames contain the keys and values of the store ({@code StoreKeys}) in key
- * order, not RocksDB files. A backup can therefore be verified without native code, and is independent of the RocksDB
- * version and options. {@code StoreLoader} checks restored data as it does at startup.
+ * <p><b>Records.</b> The frames contain the keys and values of the store ({@code StoreKeys}) in key order, not RocksDB
+ * files. A backup can therefore be verified without native code, and is independent of the RocksDB version and options.
+ * {@code StoreLoader} checks restored data as it does at startup.
  *
  * <p><b>Corruption.</b> The CRCs locate corrupt frames. The last frame contains the record count and the SHA-256 of all
  * preceding bytes, which reveal truncation and missing frames.

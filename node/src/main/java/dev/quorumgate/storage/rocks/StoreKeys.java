@@ -22,7 +22,7 @@ final class StoreKeys {
     /** {@code 02 name}: a {@code NameRecord}. */
     static final byte NAME = 2;
 
-    /** A {@code GroupRecord}, a {@code FamilyRecord}, or the {@code SeriesRecord} of a series that changes individually. */
+    /** A {@code GroupRecord}, a {@code FamilyRecord}, or the {@code SeriesRecord} of a separately stored series. */
     static final byte GROUP = 3;
 
     /** Like {@link #GROUP}, for a group in the trash. */

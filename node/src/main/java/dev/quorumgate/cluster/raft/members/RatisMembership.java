@@ -42,7 +42,10 @@ import org.slf4j.LoggerFactory;
  * <p>A change adds or removes at most one voter, never both. A Ratis leader elected during a change no longer requires
  * the old quorum, which is safe only if the old and new quorums overlap.
  *
- * <p>The defect is in {@code LeaderStateImpl.StartupLogEntry}, which builds the first entry of a term without {@code setOldConf}. For example, leader 1 changes the voters from (1, 2, 3) to (1, 2, 4), and the joint entry reaches nodes 1 and 4. Node 1 is reelected, and writes (1, 2, 4). After a partition, both (1, 4) and (2, 3) are a majority of their own configuration, and commit writes.
+ * <p>The defect is in {@code LeaderStateImpl.StartupLogEntry}, which builds the first entry of a term without
+ * {@code setOldConf}. For example, leader 1 changes the voters from (1, 2, 3) to (1, 2, 4), and the joint entry reaches
+ * nodes 1 and 4. Node 1 is reelected, and writes (1, 2, 4). After a partition, both (1, 4) and (2, 3) are a majority of
+ * their own configuration, and commit writes.
  */
 public final class RatisMembership implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(RatisMembership.class);

@@ -26,7 +26,10 @@ import java.util.concurrent.CompletableFuture;
  * round's responses may predate the request.
  *
  * <p>This follows section 6.4 of the Raft thesis, with separate requests instead of heartbeats.
- * The Ratis read index is not used, because a Ratis leader serves reads at a cached index without contacting the other voters. After a partition or a pause, it can return old data. Remove this class when {@code StaleReadTest} finds no stale read with Ratis alone, and the Ratis source confirms the fix.
+ *
+ * <p>The Ratis read index is not used, because a Ratis leader serves reads at a cached index without contacting the
+ * other voters. After a partition or a pause, it can return old data. Remove this class when {@code StaleReadTest}
+ * finds no stale read with Ratis alone, and the Ratis source confirms the fix.
  */
 public final class ReadIndexRounds {
     private final Leadership leadership;

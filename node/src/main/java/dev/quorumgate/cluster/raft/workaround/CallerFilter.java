@@ -16,8 +16,8 @@ import org.apache.ratis.thirdparty.io.grpc.ServerTransportFilter;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
- * Rejects calls to the Raft port according to who has opened the connection. Ratis shades gRPC, so the admin port's
- * filters do not fit.
+ * Rejects calls to the Raft port from unauthorized clients. Ratis shades gRPC, so the admin port's filters cannot be
+ * reused.
  */
 final class CallerFilter extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<Caller> CALLER = Attributes.Key.create("quorumgate-caller");

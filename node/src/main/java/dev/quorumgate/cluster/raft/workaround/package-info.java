@@ -1,6 +1,4 @@
-/**
- * Workarounds for Ratis defects. {@code docs/internals/ratis-workarounds.md} lists each defect.
- */
+/** Workarounds for Ratis defects. {@code docs/internals/ratis-workarounds.md} lists each defect. */
 @NullMarked
 package dev.quorumgate.cluster.raft.workaround;
 
