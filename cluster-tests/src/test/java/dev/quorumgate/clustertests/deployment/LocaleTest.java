@@ -50,7 +50,7 @@ class LocaleTest {
     @Test
     void manualAnchorsKeepTheirSpelling() throws Exception {
         assertThat(node.gateway().get("/docs?page=docs/faq.md").text())
-                .contains("id=\"is-there-a-ttl-for-pushed-metrics\"");
+                .contains("id=\"how-do-i-get-high-availability\"");
     }
 
     @Test
