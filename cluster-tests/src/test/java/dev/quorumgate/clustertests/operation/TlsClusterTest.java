@@ -78,6 +78,10 @@ public class TlsClusterTest {
             Files.copy(next.ca(), tlsFile(run, node.name(), "ca.crt"), StandardCopyOption.REPLACE_EXISTING);
             awaitReloads(node, 3);
         }
+        // A new leader opens new connections, and must not resume sessions with its old certificate.
+        operatorCli(cluster, next, "olga")
+                .runChecked("leader", "transfer", cluster.followers().get(0).name(), LONG_TIMEOUT);
+        load.awaitMorePushes(PUSHES);
         // After these restarts, every pair of nodes has reconnected.
         restart(cluster.node("n1"));
         restart(cluster.node("n2"));

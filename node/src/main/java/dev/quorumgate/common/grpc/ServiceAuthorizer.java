@@ -77,7 +77,8 @@ final class ServiceAuthorizer {
                     "this port needs a client certificate; run the command with --tls-dir, or --tls-cert-file and --tls-key-file");
         }
         if (caller == CallerRole.STRANGER) {
-            return Status.UNAUTHENTICATED.withDescription(PeerTrustManager.NO_LONGER_TRUSTED);
+            return Status.UNAUTHENTICATED.withDescription(
+                    "the client certificate has expired, or its CA is no longer trusted");
         }
         if (caller == CallerRole.OPERATOR && method.startsWith(PEER_SERVICE_PREFIX)) {
             return Status.PERMISSION_DENIED.withDescription(

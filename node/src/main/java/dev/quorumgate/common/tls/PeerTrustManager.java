@@ -26,8 +26,6 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * which is necessary for newly loaded files and for resumed sessions.
  */
 public final class PeerTrustManager extends TrustManagerAdapter {
-    /** The reason to give a client that {@link #trustsClientOf} rejects after a successful handshake. */
-    public static final String NO_LONGER_TRUSTED = "the client certificate has expired, or its CA is no longer trusted";
 
     private final List<Supplier<CaFile>> files;
     private final boolean acceptsOperators;
@@ -73,8 +71,8 @@ public final class PeerTrustManager extends TrustManagerAdapter {
     }
 
     /**
-     * Returns whether the session has a client certificate that is trusted now. A resumed session may be a day old, and
-     * its handshake checks no certificate.
+     * Returns whether the session has a client certificate that is trusted now. A resumed TLS 1.2 session may be a day
+     * old, and its handshake checks no certificate.
      */
     public boolean trustsClientOf(SSLSession session) {
         try {

@@ -4,6 +4,7 @@ import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,20 @@ abstract class TrustManagerAdapter extends X509ExtendedTrustManager {
     public final void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
             throws CertificateException {
         checkTrusted(chain, "", manager -> manager.checkClientTrusted(chain, authType, engine));
+        if (engine != null) {
+            preventResumption(engine.getHandshakeSession());
+        }
+    }
+
+    /**
+     * Makes the client present its current certificate on its next connection. A resumed session would keep the old one
+     * for a day, even after it has expired or its CA was removed. A TLS 1.2 server has already announced a session
+     * ticket at this point, and must send it.
+     */
+    private static void preventResumption(SSLSession session) {
+        if (session.getProtocol().equals("TLSv1.3")) {
+            session.invalidate();
+        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.quorumgate.common.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
@@ -21,6 +22,11 @@ import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -37,6 +43,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that members can call all gRPC services, operators only the admin service, and other clients none. Runs a real
@@ -133,19 +141,21 @@ class RpcTlsTest {
                 .hasValueSatisfying(reason -> assertThat(reason).contains("does not accept this node's certificate"));
     }
 
-    /** A TLS session can be resumed for hours without another check by the trust manager. */
-    @Test
-    void rejectsUntrustedCertificateOnSessionResumption() throws IOException {
+    /** A TLS 1.2 session can be resumed for hours without another check by the trust manager. */
+    @ParameterizedTest
+    @CsvSource({"TLSv1.2, UNAUTHENTICATED: the client certificate has expired", "TLSv1.3, UNAVAILABLE"})
+    void rejectsUntrustedCertificateOnSessionResumption(String protocol, String rejection) throws IOException {
         Path caBundle = temp.resolve("both.crt");
         Files.writeString(caBundle, Files.readString(operatorCa.caCerts()) + Files.readString(memberCa.caCerts()));
         PemFiles files = new PemFiles(
                 memberCa.pemFiles("n1").certificate(), memberCa.pemFiles("n1").key(), caBundle);
-        MutualTls olga = new MutualTls(
-                loadTls(operatorCa, "olga").keyManager(),
-                loadTls(memberCa, "n2").trustManager());
+        SslContext olga = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+                .protocols(protocol)
+                .keyManager(loadTls(operatorCa, "olga").keyManager())
+                .trustManager(loadTls(memberCa, "n2").trustManager())
+                .build();
         server.close();
-        try (ReloadingTls tls = ReloadingTls.open(files);
-                RpcChannels channels = new RpcChannels(Optional.of(new RpcTls(olga, olga)))) {
+        try (ReloadingTls tls = ReloadingTls.open(files)) {
             tls.startWatching();
             server = RpcServer.start(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -153,16 +163,12 @@ class RpcTlsTest {
                     LocalCallers.EVERYONE,
                     1 << 20,
                     List.of(new StubAdminService().bindService()));
-            assertThat(callAdminService(channels.channelTo(address()))).isEqualTo("here");
+            assertThat(callOverNewConnection(olga)).isEqualTo("here");
 
             Files.writeString(caBundle, Files.readString(memberCa.caCerts()));
             await().until(() -> tls.mutualTls().trustManager().getAcceptedIssuers().length == 1);
-            channels.reconnectOnNextCall(address());
 
-            StatusRuntimeException rejection = catchThrowableOfType(
-                    StatusRuntimeException.class, () -> callAdminService(channels.channelTo(address())));
-            // A full handshake would fail earlier, with UNAVAILABLE.
-            assertThat(rejection).hasMessageStartingWith("UNAUTHENTICATED").hasMessageContaining("no longer trusted");
+            assertThatThrownBy(() -> callOverNewConnection(olga)).hasMessageStartingWith(rejection);
         }
     }
 
@@ -207,6 +213,16 @@ class RpcTlsTest {
         ManagedChannel channel = RpcChannels.open(address(), tls);
         try {
             return catchThrowableOfType(StatusRuntimeException.class, () -> callAdminService(channel));
+        } finally {
+            channel.shutdownNow();
+        }
+    }
+
+    private String callOverNewConnection(SslContext sessions) {
+        ManagedChannel channel =
+                NettyChannelBuilder.forTarget(address()).sslContext(sessions).build();
+        try {
+            return callAdminService(channel);
         } finally {
             channel.shutdownNow();
         }

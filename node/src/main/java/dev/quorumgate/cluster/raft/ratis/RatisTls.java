@@ -3,10 +3,7 @@ package dev.quorumgate.cluster.raft.ratis;
 import dev.quorumgate.common.tls.CipherOrder;
 import dev.quorumgate.common.tls.HandshakeFailureLogger;
 import dev.quorumgate.common.tls.MutualTls;
-import dev.quorumgate.common.tls.PeerTrustManager;
-import java.util.Optional;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLSession;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
@@ -59,19 +56,13 @@ public final class RatisTls {
                 new LoggingTlsNegotiator(InternalProtocolNegotiators.serverTls(buildServerContext())));
     }
 
-    /** Returns why an incoming connection may make no calls, although its handshake has succeeded. */
-    public Optional<String> findRejection(SSLSession session) {
-        return tls.trustManager().trustsClientOf(session)
-                ? Optional.empty()
-                : Optional.of(PeerTrustManager.NO_LONGER_TRUSTED);
-    }
-
     private SslContext buildServerContext() {
         try {
             return GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keyManager()), SslProvider.JDK)
                     .ciphers(
                             CipherOrder.sortFastestFirst(Http2SecurityUtil.CIPHERS),
                             SupportedCipherSuiteFilter.INSTANCE)
+                    .protocols("TLSv1.3") // with TLS 1.2, a former member could resume its session
                     .trustManager(tls.trustManager())
                     .clientAuth(ClientAuth.REQUIRE)
                     .build();

@@ -81,11 +81,9 @@ public final class RaftPortFilter {
                     .intercept(new RecipientCheck(self))
                     .intercept(fencing)
                     .intercept(new ReplicationOnlyInterceptor());
-            // The last interceptor runs first.
-            if (tls.isPresent()) {
-                CallerFilter.of(tls.orElseThrow()).install(builder);
-            } else if (localCallers.appliesTo(listener)) {
-                CallerFilter.of(localCallers).install(builder);
+            if (tls.isEmpty() && localCallers.appliesTo(listener)) {
+                LocalCallerFilter filter = new LocalCallerFilter(localCallers);
+                builder.addTransportFilter(filter).intercept(filter); // the last interceptor runs first
             }
             return builder;
         });

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import dev.quorumgate.cluster.raft.ratis.RatisTls;
 import dev.quorumgate.common.grpc.LocalCallers;
 import dev.quorumgate.common.tls.MutualTls;
-import dev.quorumgate.common.tls.PeerTrustManager;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.common.tls.ReloadingTls;
 import dev.quorumgate.common.tls.TestCa;
@@ -36,43 +35,59 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks that a former member cannot return to the Raft port by resuming a TLS session. */
+/** Checks that each connection to the Raft port is judged by the client's current certificate. */
 @Tag("slow")
-class CallerFilterTest {
+class RaftPortTlsTest {
+    private static final String ADMITTED = "replication between members only";
+
     private record EmptyLog(long commitIndex, long flushIndex) implements AppendReplyInterceptor.LogIndexes {}
 
     @Test
-    void rejectsResumedSessionAfterItsCaIsRemoved(@TempDir Path temp) throws IOException {
-        TestCa newCa = new TestCa(temp.resolve("new")).issueCertificates(30, "n1");
+    void removedCaLocksOutOnlyClientsThatKeepTheirCertificate(@TempDir Path temp) throws IOException {
+        TestCa newCa = new TestCa(temp.resolve("new")).issueCertificates(30, "n1", "n2");
         TestCa oldCa = new TestCa(temp.resolve("old")).issueCertificates(30, "n2");
         Path bundle = Files.writeString(
                 temp.resolve("both.crt"), Files.readString(newCa.caCerts()) + Files.readString(oldCa.caCerts()));
         PemFiles own = newCa.pemFiles("n1");
-        PemFiles former = oldCa.pemFiles("n2");
-        MutualTls client = MutualTls.loadForClient(
-                newCa.caCerts(), Optional.of(new MutualTls.KeyPairFiles(former.certificate(), former.key())));
-        SslContext sessions = GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
-                .keyManager(client.keyManager())
-                .trustManager(client.trustManager())
-                .build();
+        PemFiles old = oldCa.pemFiles("n2");
 
-        try (ReloadingTls tls = ReloadingTls.open(new PemFiles(own.certificate(), own.key(), bundle))) {
+        try (ReloadingTls tls = ReloadingTls.open(new PemFiles(own.certificate(), own.key(), bundle));
+                ReloadingTls client = ReloadingTls.open(new PemFiles(old.certificate(), old.key(), bundle))) {
+            SslContext member = newSessionCache(client.mutualTls());
+            SslContext formerMember = newSessionCache(MutualTls.loadForClient(
+                    newCa.caCerts(), Optional.of(new MutualTls.KeyPairFiles(old.certificate(), old.key()))));
             tls.startWatching();
+            client.startWatching();
             Server server = startRaftPort(tls.mutualTls());
             try {
-                assertThatThrownBy(() -> call(server, sessions))
-                        .hasMessageContaining("replication between members only");
+                assertThatThrownBy(() -> call(server, member)).hasMessageContaining(ADMITTED);
+                assertThatThrownBy(() -> call(server, formerMember)).hasMessageContaining(ADMITTED);
 
+                Files.writeString(
+                        old.key(), Files.readString(newCa.pemFiles("n2").key()));
+                Files.writeString(
+                        old.certificate(), Files.readString(newCa.pemFiles("n2").certificate()));
                 Files.writeString(bundle, Files.readString(newCa.caCerts()));
-                await().until(() -> tls.mutualTls().trustManager().getAcceptedIssuers().length == 1);
+                await().until(() -> trustsOneCa(tls) && trustsOneCa(client));
 
-                // A full handshake would fail earlier, with UNAVAILABLE.
-                assertThatThrownBy(() -> call(server, sessions))
-                        .hasMessage("UNAUTHENTICATED: " + PeerTrustManager.NO_LONGER_TRUSTED);
+                assertThatThrownBy(() -> call(server, member)).hasMessageContaining(ADMITTED);
+                assertThatThrownBy(() -> call(server, formerMember)).hasMessageStartingWith("UNAVAILABLE");
             } finally {
                 server.shutdownNow();
             }
         }
+    }
+
+    private static boolean trustsOneCa(ReloadingTls tls) {
+        return tls.mutualTls().trustManager().getAcceptedIssuers().length == 1;
+    }
+
+    /** Returns a client context that resumes its sessions if it can, like the one that Ratis keeps. */
+    private static SslContext newSessionCache(MutualTls client) throws IOException {
+        return GrpcSslContexts.configure(SslContextBuilder.forClient(), SslProvider.JDK)
+                .keyManager(client.keyManager())
+                .trustManager(client.trustManager())
+                .build();
     }
 
     private static Server startRaftPort(MutualTls tls) throws IOException {
