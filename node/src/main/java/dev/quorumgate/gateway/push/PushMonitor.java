@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.push;
 import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.Client;
+import dev.quorumgate.gateway.request.PingKeys;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.request.RequestLine;
@@ -74,8 +75,7 @@ public final class PushMonitor {
                 Instant.now(),
                 nodeName,
                 client.remoteAddress(),
-                client.request()
-                        .describe(refusal.groupingKey().map(GroupingKey::job).orElse("")),
+                client.request().describe(),
                 refusal.groupingKey(),
                 refusal.isKeyPartial(),
                 refusal.status(),
@@ -108,7 +108,7 @@ public final class PushMonitor {
         boolean isFromStateMachine = refusal.reason().isFromStateMachine();
         logger.atLevel(isFromStateMachine ? Level.ERROR : Level.DEBUG)
                 .addKeyValue("method", request.method())
-                .addKeyValue("path", request.path())
+                .addKeyValue("path", PingKeys.hideIn(request.path()))
                 .addKeyValue("source", client.remoteAddress())
                 .addKeyValue("err", isFromStateMachine ? cause : reason)
                 .log(isFromStateMachine && status == 400 ? Outcome.Rejected.MESSAGE_PREFIX : "rejected a push");

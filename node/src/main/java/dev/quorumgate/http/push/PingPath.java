@@ -1,9 +1,9 @@
 package dev.quorumgate.http.push;
 
 import com.google.common.hash.Hashing;
+import dev.quorumgate.gateway.request.PingKeys;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
-import dev.quorumgate.gateway.request.RequestLine;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -23,13 +23,6 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
 
     private static final Pattern UUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}");
     private static final int PROJECT_LENGTH = 16;
-
-    /** Matches names that consist of words, unlike the random ping keys of Healthchecks. */
-    private static final Pattern WORDS = Pattern.compile(String.join(
-            "|",
-            "[a-z]+\\d*",
-            "([A-Z]?[a-z\\d]++|[A-Z\\d]++)([-_]([A-Z]?[a-z\\d]++|[A-Z\\d]++))+",
-            "[a-z]*([-_]?([A-Z]{2,3})?[A-Z][a-z]{2,})+[-_]?[A-Z]{0,3}\\d*"));
 
     /** Matches label values that are more likely a suffix, after a segment too many or too few. */
     private static final Pattern MISPLACED_SUFFIX = Pattern.compile("(?i:start|fail|failed|failure)|KILL|TERM");
@@ -68,7 +61,7 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
         String first = segments.isEmpty() ? "" : segments.get(0);
         if (UUID.matcher(first).matches()) {
             segments.add(0, GroupingKey.JOB);
-        } else if (RequestLine.PING_KEY.matcher(first).matches() && hasSlug(segments)) {
+        } else if (PingKeys.isWellFormed(first) && hasSlug(segments)) {
             // The key is a secret at Healthchecks, and labels reach dashboards and notifications.
             String digest =
                     Hashing.sha256().hashString(first, StandardCharsets.UTF_8).toString();
@@ -88,10 +81,7 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
                 ? PingResult.parseSuffix(segments.get(2)).isEmpty()
                 : segments.size() == 4
                         && PingResult.parseHealthchecksSuffix(segments.get(3)).isPresent();
-        return endsAfterSlug
-                && segments.get(0).equals(GroupingKey.JOB)
-                && RequestLine.PING_KEY.matcher(segments.get(1)).matches()
-                && !WORDS.matcher(segments.get(1)).matches();
+        return endsAfterSlug && segments.get(0).equals(GroupingKey.JOB) && PingKeys.isMisplacedKey(segments.get(1));
     }
 
     /** {@code /KEY/fail} lacks its slug, and must not be a success of the job "fail". */

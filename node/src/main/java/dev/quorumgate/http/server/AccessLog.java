@@ -1,5 +1,6 @@
 package dev.quorumgate.http.server;
 
+import dev.quorumgate.gateway.request.PingKeys;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.server.Request;
@@ -36,7 +37,7 @@ public final class AccessLog implements RequestLog {
                         "path",
                         isUnreadable
                                 ? UNREADABLE
-                                : truncate(request.getHttpURI().getPath()))
+                                : PingKeys.hideIn(truncate(request.getHttpURI().getPath())))
                 .addKeyValue("status", response.getStatus())
                 .addKeyValue("bytes", Response.getContentBytesWritten(response))
                 .addKeyValue("duration_ms", TimeUnit.NANOSECONDS.toMicros(nanos) / 1000.0)

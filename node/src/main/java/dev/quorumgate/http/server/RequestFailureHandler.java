@@ -2,6 +2,7 @@ package dev.quorumgate.http.server;
 
 import com.google.common.base.Throwables;
 import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.gateway.request.PingKeys;
 import io.javalin.http.Context;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.EOFException;
@@ -41,7 +42,7 @@ public final class RequestFailureHandler {
         logger.atError()
                 .setCause(cause)
                 .addKeyValue("method", Requests.method(ctx))
-                .addKeyValue("path", Requests.rawPath(ctx))
+                .addKeyValue("path", PingKeys.hideIn(Requests.rawPath(ctx)))
                 .addKeyValue("source", Requests.remoteAddress(ctx))
                 .log(INTERNAL_ERROR_MESSAGE);
         if (ctx.res().isCommitted()) {

@@ -1,10 +1,14 @@
 package dev.quorumgate.http.push;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import dev.quorumgate.http.JobFixture;
+import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
+import dev.quorumgate.http.server.AccessLog;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -74,14 +78,19 @@ class HealthchecksUrlTest {
     @ParameterizedTest
     @CsvSource({
         KEY + "/payroll, KEY/payroll",
+        KEY + ", KEY",
         "job/" + KEY + "/payroll/0, job/KEY/payroll/0",
         "job/nightly-database-dumps/0, job/nightly-database-dumps/0"
     })
-    void refusedPushesHideKeyButNotJobOfSameLength(String path, String shown) throws IOException {
+    void refusedPushesAndLogsHideKeyButNotJobOfSameLength(String path, String shown) throws IOException {
         server.applyRules("access: [{user: '*', may: scrape}]");
 
-        assertThat(server.get("/ping/" + path).status()).isEqualTo(403);
+        try (LogCapture logs = LogCapture.open(Level.INFO, AccessLog.class)) {
+            assertThat(server.get("/ping/" + path).status()).isBetween(400, 403);
 
+            await().untilAsserted(() -> assertThat(logs.events())
+                    .anyMatch(event -> String.valueOf(event.getKeyValuePairs()).contains("/ping/" + shown)));
+        }
         assertThat(server.get("/api/v2/refused-pushes").text())
                 .contains("GET /ping/" + shown)
                 .doesNotContain(KEY);
