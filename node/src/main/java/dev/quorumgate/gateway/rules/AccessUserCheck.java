@@ -88,7 +88,7 @@ public record AccessUserCheck(List<String> users) {
         if (auth.users().isEmpty()) {
             String advice = auth.asksForCertificates()
                     ? "set client_auth_type to RequireAndVerifyClientCert or VerifyClientCertIfGiven"
-                    : "start each node with a --web.config.file that has the users of the access section";
+                    : "add the users of the access section to each node's --web.config.file";
             // The entry for anonymous clients comes before the first password.
             boolean locksOut = !users.contains(Grant.ANONYMOUS);
             String granted = locksOut

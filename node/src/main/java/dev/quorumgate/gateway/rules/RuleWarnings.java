@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
@@ -8,6 +9,7 @@ import dev.quorumgate.state.rules.SourceLines;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.LabelMatcher;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +40,7 @@ public final class RuleWarnings {
         }
         checkUsers(AccessUserCheck.of(oldRules), AccessUserCheck.of(newRules), authByMember, warnings);
         checkMatchers(newRules, warnings);
+        checkExclusions(newRules, warnings);
         for (int i = 0; i < newRules.list().size(); i++) {
             warnIfShadowed(newRules, i, warnings);
             warnIfUndeclared(newRules, i, warnings);
@@ -97,8 +100,42 @@ public final class RuleWarnings {
         if (matcher.name().startsWith("__")) {
             return Optional.of(" does not refer to a grouping label; rules select groups, not metrics");
         }
-        return Optional.of(" has a * that is not a wildcard; write =~\"etl-.*\" for all values that start with etl-")
-                .filter(any -> WILDCARD.matcher(matcher.value()).find());
+        String pattern = WILDCARD.matcher(matcher.value()).replaceAll("$1.*");
+        String advice = "; write " + matcher.name() + (isNegation(matcher) ? "!~" : "=~") + "\"" + pattern + "\"";
+        if (!pattern.equals(matcher.value())) {
+            return Optional.of(" has a * that is not a wildcard" + advice);
+        }
+        return Optional.of(" is compared literally" + advice)
+                .filter(any -> !matcher.operator().hasPattern() && (pattern.contains("|") || pattern.contains(".*")));
+    }
+
+    private static boolean isNegation(LabelMatcher matcher) {
+        return matcher.operator() == LabelMatcher.Operator.NOT_EQUAL
+                || matcher.operator() == LabelMatcher.Operator.NOT_MATCHES;
+    }
+
+    /** Warns of two entries for "all groups except", because each of them admits what the other excludes. */
+    private static void checkExclusions(Rules rules, List<String> warnings) {
+        Map<String, Integer> firstEntries = new HashMap<>();
+        for (int i = 0; i < rules.access().size(); i++) {
+            Grant grant = rules.access().get(i);
+            if (!grant.selector().matchers().stream().allMatch(matcher -> isNegation(matcher) && matcher.matches(""))) {
+                continue;
+            }
+            for (Permission permission : grant.permissions()) {
+                String right = "\"" + grant.user() + "\" may " + permission.lowerCaseName();
+                Integer first = firstEntries.putIfAbsent(right, i);
+                if (first != null && !rules.access().get(first).selector().equals(grant.selector())) {
+                    warnings.add(right + " both " + describeEntry(rules, first) + " and " + describeEntry(rules, i)
+                            + ", so one entry admits what the other excludes; list all exclusions in one entry");
+                }
+            }
+        }
+    }
+
+    private static String describeEntry(Rules rules, int position) {
+        return rules.access().get(position).selector()
+                + SourceLines.formatSuffix(rules.lines().ofGrant(position));
     }
 
     /** Warns of a pattern that looks like a list of jobs, but is none. */

@@ -28,6 +28,40 @@ class RuleWarningsTest {
                 .contains(warning);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '#', textBlock = """
+            job=~"backup-*" # write job=~"backup-.*"
+            job!~"etl-*"    # write job!~"etl-.*"
+            team!="*-dev"   # write team!~".*-dev"
+            job="a|b"       # is compared literally; write job=~"a|b"
+            job="etl-.*"    # is compared literally; write job=~"etl-.*"
+            """)
+    void correctsMatcherThatWasMeantAsPattern(String matcher, String advice) throws InvalidRulesException {
+        assertThat(RuleWarnings.findWithoutCluster(
+                        RulesParser.parse("rules: [{match: '" + matcher + "', max_groups: 1}]")))
+                .singleElement()
+                .asString()
+                .endsWith(advice);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '#', quoteCharacter = '`', textBlock = """
+            user: (anonymous), match: 'job!~"pay-.*"', may: push # 1
+            user: (anonymous), may: push                         # 1
+            user: (anonymous), match: 'job!~"etl-.*"', may: push # 0
+            user: (anonymous), match: 'job="etl-old"', may: push # 0
+            user: (anonymous), may: delete                       # 0
+            user: ops, may: push                                 # 0
+            """)
+    void warnsIfOneAccessEntryUndoesAnExclusion(String entry, int count) throws InvalidRulesException {
+        Rules rules = RulesParser.parse(
+                "access: [{user: (anonymous), match: 'job!~\"etl-.*\"', may: [push, scrape]}, {" + entry + "}]");
+
+        assertThat(RuleWarnings.findWithoutCluster(rules))
+                .hasSize(count)
+                .allMatch(warning -> warning.contains("one entry admits what the other excludes"));
+    }
+
     @Test
     void warnsOnceToCheckCertificateUserNames() throws InvalidRulesException {
         Rules rules = RulesParser.parse("access: [{user: a, may: admin}]");
