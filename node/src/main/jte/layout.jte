@@ -24,6 +24,9 @@
 @for(var tab : frame.permittedTabs())
 <a href="${tab.href()}" aria-current="${tab == frame.tab() ? "page" : null}">${tab.title()}</a>
 @endfor
+@if(frame.canLogIn())
+<a href="login">Log in</a>
+@endif
 </nav>
 <div class="standing">
 <a href="${frame.clusterLink()}" class="node" title="The node that served this page. Show the cluster."><span class="dot ${frame.severityCssClass()}"></span><span class="mono">${frame.nodeName()}</span> <span class="muted">${frame.role()}</span></a>

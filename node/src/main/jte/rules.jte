@@ -12,6 +12,9 @@
 @if(page.paging().total() == 0)
 <div class="empty"><p>${!page.search().isEmpty() ? "No rules match." : page.isComplete() ? "There are no rules." : "No rule matches your groups."}</p></div>
 @endif
+@if(page.accessUrl().isPresent())
+<p class="note"><a href="${page.accessUrl().get()}">Go to the access entries</a></p>
+@endif
 @if(!page.rows().isEmpty())
 <table class="list rules" data-key="rules">
 <caption class="unseen">Rules</caption>
@@ -30,7 +33,7 @@
 </table>
 @endif
 @if(!page.accessRows().isEmpty())
-<h2>Access</h2>
+<h2 id="access">Access</h2>
 <table class="list rules" data-key="access">
 <caption class="unseen">Access</caption>
 <thead><tr><th scope="col">User</th><th scope="col">Groups</th><th scope="col">Permissions</th></tr></thead>

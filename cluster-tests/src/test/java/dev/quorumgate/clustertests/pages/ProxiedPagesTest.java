@@ -83,6 +83,29 @@ class ProxiedPagesTest {
 
     @Tag("long")
     @Test
+    void keepsLoginOnPagesThatAskForNoPassword(TestRun run) throws Exception {
+        Path config = Files.writeString(run.directory("web").resolve("web.yml"), WEB_CONFIG);
+        Path rules = Files.writeString(
+                run.directory("rules").resolve("rules.yml"),
+                "access: [{user: (anonymous), may: scrape}, {user: alice, may: admin}]");
+        String url = startNode(run, List.of("--web.config.file=" + config, "--rules.file=" + rules))
+                .httpUri()
+                .toString();
+        Await.until(
+                "the rules apply",
+                () -> Shell.run(List.of("curl", "-sf", url + "/rules")).succeeded());
+        Browser browser = Browser.open(run);
+
+        browser.navigateTo(url + "/rules");
+        browser.awaitText(".bar nav a[href=login]", "Log in");
+        browser.navigateTo(url.replace("http://", "http://alice:secret@") + "/login");
+        browser.navigateTo(url + "/rules");
+
+        browser.awaitText("table[data-key=access]", "alice");
+    }
+
+    @Tag("long")
+    @Test
     void isReadableWithoutJavaScript(TestRun run) throws Exception {
         NodeAddress address = startNode(run, List.of());
         String url = address.httpUri().toString();

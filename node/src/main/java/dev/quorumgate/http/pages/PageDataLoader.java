@@ -17,6 +17,7 @@ import dev.quorumgate.http.pages.view.PageData;
 import dev.quorumgate.http.pages.view.PageLayout;
 import dev.quorumgate.http.server.LocalPermissions;
 import dev.quorumgate.http.server.Requests;
+import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.StateView;
@@ -201,7 +202,8 @@ public final class PageDataLoader {
                 loaded.data.now(),
                 notices,
                 Requests.permissions(ctx, loaded.stateView()),
-                !Requests.userNames(ctx).isEmpty());
+                Grant.isIdentified(Requests.userNames(ctx)),
+                Requests.userNames(ctx).equals(Grant.UNAUTHENTICATED));
     }
 
     /** Returns the notices that warn that this node is not ready or that the page may be stale. */

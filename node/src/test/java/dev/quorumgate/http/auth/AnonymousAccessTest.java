@@ -57,6 +57,17 @@ class AnonymousAccessTest {
         server.close();
     }
 
+    @Test
+    void anonymousReaderCanLogIn() throws IOException {
+        server.applyRules(RULES + "  - {user: (anonymous), may: scrape}\n");
+
+        assertThat(server.get("/").text()).contains("href=\"login\"");
+        assertThat(server.get("/login").status()).isEqualTo(401);
+        assertThat(server.get("/login").header("WWW-Authenticate")).isEqualTo("Basic");
+        assertThat(server.get("/login", OPS).header("Location")).isEqualTo("./");
+        assertThat(server.get("/", OPS).text()).doesNotContain("href=\"login\"");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             PUT  | /metrics/job/JOB | ''

@@ -11,6 +11,7 @@ import dev.quorumgate.state.rules.Rules;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -181,12 +182,16 @@ class TeamRulesTest {
         scene.server.applyRules(RulesText.read(directory));
 
         assertThat(page(""))
-                .contains("10-payments.yml:3", "1–50 of 304")
+                .contains("10-payments.yml:3", "1–50 of 304", "rules?rule=304#access")
                 .doesNotContain("search-299", "keep_push_time", "UTC<");
         assertThat(page("?q=pay-audit"))
                 .contains("id=\"rule-2\"", "id=\"rule-3\"")
                 .doesNotContain("id=\"rule-1\"", "search-");
-        assertThat(page("?rule=303")).contains("id=\"rule-303\"", "<h2>Access</h2>", "10-payments.yml:7");
+        assertThat(List.of("team%3Dpayments", "team:+payments", "%7Bjob%3D%22pay-audit%22%7D"))
+                .allSatisfy(search -> assertThat(page("?q=" + search))
+                        .contains("id=\"rule-3\"")
+                        .doesNotContain("search-"));
+        assertThat(page("?rule=304")).contains("id=\"rule-303\"", ">Access</h2>", "10-payments.yml:7");
     }
 
     @Test
@@ -194,7 +199,7 @@ class TeamRulesTest {
         scene.server.applyRules(
                 RulesText.read(directory).replace("may: admin", "match: '{job=~\"pay-.*\"}', may: scrape"));
 
-        assertThat(page("")).contains("pay-settle", "settle|audit").doesNotContain("search-", "<h2>Access</h2>");
+        assertThat(page("")).contains("pay-settle", "settle|audit").doesNotContain("search-", ">Access</h2>");
     }
 
     @Test

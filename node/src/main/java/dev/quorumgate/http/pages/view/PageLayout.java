@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param prometheusUrl the Prometheus URL, or empty if none is configured
  * @param now the time at which the page is rendered
  * @param isAuthenticated true if the request had credentials, in which case commands copied from the page need them too
+ * @param canLogIn true if the node has passwords, but has admitted the user without one
  */
 public record PageLayout(
         Tab tab,
@@ -33,7 +34,8 @@ public record PageLayout(
         Instant now,
         List<Notice> notices,
         Permissions permissions,
-        boolean isAuthenticated) {
+        boolean isAuthenticated,
+        boolean canLogIn) {
     /** A tab of the navigation bar. */
     public enum Tab {
         JOBS("./", "Jobs"),

@@ -1,5 +1,6 @@
 package dev.quorumgate.http.pages.view;
 
+import com.google.common.base.CharMatcher;
 import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.gateway.rules.RuleKey;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  * The view model of the rules page, which lists each rule with the number of groups that it matches, and then the access
  * entries.
  *
+ * @param accessUrl the page on which the access entries begin, if that is a later one
  * @param isComplete true if the user may scrape all groups. Otherwise only the rules for the user's groups are listed,
  *     because other rules would reveal job names
  * @param file the path of {@code --rules.file}, if files govern the rules
@@ -41,11 +43,13 @@ public record RulesPage(
         String search,
         List<Row> rows,
         List<AccessRow> accessRows,
+        Optional<String> accessUrl,
         Paging paging,
         boolean isComplete,
         Optional<String> file,
         List<String> deviatingMembers) {
     private static final int WORDS_MAX = 10;
+    private static final CharMatcher PUNCTUATION = CharMatcher.anyOf("{}\"'");
 
     /** Bounds the time that the patterns take for a word. */
     private static final int JOB_LENGTH_MAX = 200;
@@ -88,7 +92,7 @@ public record RulesPage(
     public static RulesPage of(
             PageData data, String search, long offset, long ruleNumber, List<String> deviatingMembers)
             throws InvalidParameterException, SelectorTooExpensiveException {
-        List<String> words = Stream.of(search.split("\\s+", -1))
+        List<String> words = Stream.of(removePunctuation(search).split("\\s+", -1))
                 .filter(word -> !word.isEmpty())
                 .toList();
         if (words.size() > WORDS_MAX) {
@@ -117,6 +121,8 @@ public record RulesPage(
                 search,
                 slice(rows, 0, paging).stream().map(toRow::apply).toList(),
                 slice(access, rows.size(), paging),
+                Optional.of(Links.buildUrl("rules", "q", search, "rule", String.valueOf(usages.size() + 1)) + "#access")
+                        .filter(any -> !access.isEmpty() && paging.endOffset() <= rows.size()),
                 paging,
                 permissions.isAllowedForAll(Permission.SCRAPE),
                 file,
@@ -192,11 +198,19 @@ public record RulesPage(
     /** A word does not count as a job for a selector of any job, which every search would otherwise find. */
     private static boolean isFound(
             List<String> words, String text, GroupSelector selector, Predicate<GroupingKey> isVisible) {
-        return words.stream()
-                .allMatch(word -> text.toLowerCase(Locale.ROOT).contains(word.toLowerCase(Locale.ROOT))
-                        || (word.length() <= JOB_LENGTH_MAX
-                                && selector.matches(GroupingKey.ofJob(word))
-                                && !selector.matchesAnyJob()
-                                && isVisible.test(GroupingKey.ofJob(word))));
+        String plainText = removePunctuation(text).toLowerCase(Locale.ROOT);
+        return words.stream().allMatch(word -> {
+            GroupingKey job = GroupingKey.ofJob(word.replaceFirst("^job=(?=.)", ""));
+            return plainText.contains(word.toLowerCase(Locale.ROOT))
+                    || (word.length() <= JOB_LENGTH_MAX
+                            && selector.matches(job)
+                            && !selector.matchesAnyJob()
+                            && isVisible.test(job));
+        });
+    }
+
+    /** Lets a search find a label as a selector, the job list or YAML would write it. */
+    private static String removePunctuation(String text) {
+        return PUNCTUATION.removeFrom(text).replace(": ", "=");
     }
 }
