@@ -49,7 +49,7 @@ delay_c2() {
   jvm+=(-XX:Tier0{InvokeNotifyFreqLog=5,BackedgeNotifyFreqLog=8} -XX:Tier2{InvokeNotifyFreqLog=14,BackedgeNotifyFreqLog=21})
   jvm+=(-XX:Tier3{DelayOn=0,DelayOff=0,InvocationThreshold=40,MinInvocationThreshold=20,CompileThreshold=400,BackEdgeThreshold=10000})
   jvm+=(-XX:Tier4{MinInvocationThreshold=1500,CompileThreshold=30000,BackEdgeThreshold=200000})
-  ((java_version < 25)) || jvm+=(-XX:Tier0ProfileDelayFactor=1)
+  ((java_version != 25)) || jvm+=(-XX:Tier0ProfileDelayFactor=1) # Java 17 and 27 reject this option
 }
 
 # Adds the options of the profile to $jvm, and sets $collector.
