@@ -26,7 +26,6 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * which is necessary for newly loaded files and for resumed sessions.
  */
 public final class PeerTrustManager extends TrustManagerAdapter {
-
     private final List<Supplier<CaFile>> files;
     private final boolean acceptsOperators;
 

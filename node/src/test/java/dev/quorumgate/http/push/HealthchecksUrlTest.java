@@ -77,16 +77,16 @@ class HealthchecksUrlTest {
 
     @ParameterizedTest
     @CsvSource({
-        KEY + "/payroll, KEY/payroll",
-        KEY + ", KEY",
-        "job/" + KEY + "/payroll/0, job/KEY/payroll/0",
-        "job/nightly-database-dumps/0, job/nightly-database-dumps/0"
+        KEY + "/payroll, KEY/payroll, 403",
+        KEY + ", KEY, 400",
+        "job/" + KEY + "/payroll/0, job/KEY/payroll/0, 403",
+        "job/nightly-database-dumps/0, job/nightly-database-dumps/0, 403"
     })
-    void refusedPushesAndLogsHideKeyButNotJobOfSameLength(String path, String shown) throws IOException {
+    void refusedPushesAndLogsHideKeyButNotJobOfSameLength(String path, String shown, int status) throws IOException {
         server.applyRules("access: [{user: '*', may: scrape}]");
 
         try (LogCapture logs = LogCapture.open(Level.INFO, AccessLog.class)) {
-            assertThat(server.get("/ping/" + path).status()).isBetween(400, 403);
+            assertThat(server.get("/ping/" + path).status()).isEqualTo(status);
 
             await().untilAsserted(() -> assertThat(logs.events())
                     .anyMatch(event -> String.valueOf(event.getKeyValuePairs()).contains("/ping/" + shown)));

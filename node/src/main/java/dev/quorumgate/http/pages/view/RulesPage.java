@@ -24,6 +24,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -49,6 +50,7 @@ public record RulesPage(
         Optional<String> file,
         List<String> deviatingMembers) {
     private static final int WORDS_MAX = 10;
+    private static final Pattern JOB_PREFIX = Pattern.compile("^job=(?=.)");
     private static final CharMatcher PUNCTUATION = CharMatcher.anyOf("{}\"'");
 
     /** Bounds the time that the patterns take for a word. */
@@ -195,18 +197,21 @@ public record RulesPage(
         return rows;
     }
 
-    /** A word does not count as a job for a selector of any job, which every search would otherwise find. */
     private static boolean isFound(
             List<String> words, String text, GroupSelector selector, Predicate<GroupingKey> isVisible) {
         String plainText = removePunctuation(text).toLowerCase(Locale.ROOT);
-        return words.stream().allMatch(word -> {
-            GroupingKey job = GroupingKey.ofJob(word.replaceFirst("^job=(?=.)", ""));
-            return plainText.contains(word.toLowerCase(Locale.ROOT))
-                    || (word.length() <= JOB_LENGTH_MAX
-                            && selector.matches(job)
-                            && !selector.matchesAnyJob()
-                            && isVisible.test(job));
-        });
+        return words.stream()
+                .allMatch(word -> plainText.contains(word.toLowerCase(Locale.ROOT))
+                        || namesMatchingJob(word, selector, isVisible));
+    }
+
+    /** A word does not count as a job for a selector of any job, which every search would otherwise find. */
+    private static boolean namesMatchingJob(String word, GroupSelector selector, Predicate<GroupingKey> isVisible) {
+        GroupingKey job = GroupingKey.ofJob(JOB_PREFIX.matcher(word).replaceFirst(""));
+        return word.length() <= JOB_LENGTH_MAX
+                && selector.matches(job)
+                && !selector.matchesAnyJob()
+                && isVisible.test(job);
     }
 
     /** Lets a search find a label as a selector, the job list or YAML would write it. */
