@@ -64,6 +64,7 @@ class ConcurrentReadsTest {
             "/refused",
             "/trash",
             "/rules",
+            "/login",
             "/docs",
             "/cluster",
             "/status",
@@ -71,6 +72,7 @@ class ConcurrentReadsTest {
             "/-/ready",
             "/-/leader");
 
+    @Tag("quick")
     @Test
     void coversEveryReadRoute() throws IOException {
         String routes = Files.readString(Build.root().resolve("node/src/main/java/dev/quorumgate/http/NodeApi.java"));
