@@ -106,7 +106,8 @@ public final class NodeApi {
                         "query API responses"));
         this.permissions = new LocalPermissions(node.reader(), node.readiness(), node.cluster());
         this.membership = new MembershipHeaders(node.nodeName(), node.cluster());
-        this.authenticator = new RequestAuthenticator(webConfig::state, node.reader()::latestView, node.metrics());
+        this.authenticator =
+                new RequestAuthenticator(webConfig::state, node.reader(), node.readiness(), node.metrics());
     }
 
     /**

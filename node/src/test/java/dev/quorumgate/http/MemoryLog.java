@@ -85,6 +85,11 @@ public final class MemoryLog implements CommandLog, StateReader, AutoCloseable {
         holdingReads = true;
     }
 
+    /** Keeps subsequent reads pending until {@link #release} is called. Commands are unaffected. */
+    public synchronized void holdReads() {
+        holdingReads = true;
+    }
+
     /** Keeps subsequent commands pending until {@link #release} is called. Reads are unaffected. */
     public synchronized void holdCommands() {
         holdingCommands = true;

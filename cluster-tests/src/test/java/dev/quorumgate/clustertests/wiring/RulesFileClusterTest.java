@@ -18,10 +18,13 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import dev.quorumgate.clustertests.history.IncrementLoad;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -191,6 +194,34 @@ class RulesFileClusterTest {
                         .runChecked("backup", "inspect", "--rules", backup)
                         .out())
                 .isEqualTo(NEW);
+    }
+
+    @Test
+    @Tag("long")
+    void startingNodeNeverChallengesAnonymousSender() throws Exception {
+        write("n1", "access: [{user: (anonymous), may: [push, scrape]}]");
+        Path web = Files.writeString(
+                run.directory("web").resolve("web.yml"),
+                "basic_auth_users: {ops: $2y$04$IEgWgBuj8E47NmgHNysSMO/PpUNZafWbgyH9SBB969vcEo2m29Fge}");
+        ClusterNode node = withRulesFiles(run.cluster().nodes(1).flags("--web.config.file=" + web))
+                .build()
+                .node("n1");
+
+        for (String start : List.of("first start", "restart")) {
+            Set<Integer> statuses = new HashSet<>();
+            node.start();
+            Await.until("a push is stored", () -> {
+                try {
+                    statuses.add(node.gateway().push("/job/legacy", "m 1\n").status());
+                } catch (ConnectException notListeningYet) {
+                    return false;
+                }
+                return statuses.contains(200);
+            });
+            node.kill();
+
+            assertThat(statuses).as(start).isSubsetOf(200, 503);
+        }
     }
 
     @Test

@@ -84,7 +84,7 @@ public final class AuthHandler implements Handler {
         if (decision.isDone()) {
             applyDecision(decision.join(), ctx);
         } else {
-            // Continue on the request pool, because the password verifier's threads must not run the route.
+            // Continue on the request pool, because the authenticator's threads must not run the route.
             ctx.future(() -> decision.thenAcceptAsync(result -> applyDecision(result, ctx), Requests.threadPool(ctx)));
         }
     }
@@ -140,7 +140,7 @@ public final class AuthHandler implements Handler {
         if (denial.status() == HttpStatus.UNAUTHORIZED_401) {
             ctx.header(Header.WWW_AUTHENTICATE, "Basic");
             recordIfPush(ctx, denial);
-        } else if (denial == RequestAuthenticator.Denial.TOO_MANY_PASSWORDS) {
+        } else if (denial.status() == HttpStatus.SERVICE_UNAVAILABLE_503) {
             ctx.header(Header.RETRY_AFTER, "1");
         }
         ctx.skipRemainingHandlers();

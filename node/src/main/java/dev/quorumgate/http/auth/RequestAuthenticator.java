@@ -1,8 +1,10 @@
 package dev.quorumgate.http.auth;
 
+import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.common.concurrent.RateLimit;
 import dev.quorumgate.common.tls.CertificateNames;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
+import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.state.command.LogFormat;
@@ -32,7 +34,8 @@ public final class RequestAuthenticator implements AutoCloseable {
     private final PasswordVerifier passwordVerifier = new PasswordVerifier();
     private final Optional<RateLimit> rateLimit;
     private final FailedLogins failedLogins;
-    private final Supplier<StateView> latestView;
+    private final StateReader reader;
+    private final Readiness readiness;
 
     /** The reason why a request is rejected, with its HTTP status and message. */
     public enum Denial {
@@ -40,6 +43,7 @@ public final class RequestAuthenticator implements AutoCloseable {
         NO_PASSWORD(401, "Unauthorized"),
         WRONG_PASSWORD(401, "Unauthorized"),
         TOO_MANY_PASSWORDS(503, "too many passwords are being checked; try again soon"),
+        STARTING(503, "not stored: this node is starting, and cannot confirm the access rules yet"),
         LOCKED(503, WebConfigFile.LOCK_REASON);
 
         private final int status;
@@ -63,7 +67,7 @@ public final class RequestAuthenticator implements AutoCloseable {
             return switch (this) {
                 case NO_PASSWORD -> Optional.of("the client sent no basic auth credentials");
                 case WRONG_PASSWORD -> Optional.of("the user name or password is wrong");
-                case RATE_LIMIT, TOO_MANY_PASSWORDS, LOCKED -> Optional.empty();
+                case RATE_LIMIT, TOO_MANY_PASSWORDS, STARTING, LOCKED -> Optional.empty();
             };
         }
     }
@@ -88,11 +92,12 @@ public final class RequestAuthenticator implements AutoCloseable {
      * Creates the authenticator.
      *
      * @param webConfig supplies the current web configuration. The rate limit is read only once, at startup
-     * @param latestView supplies this node's copy of the rules, which say whether a client may skip its password
+     * @param reader provides the rules, which say whether a client may skip its password
      */
     public RequestAuthenticator(
-            Supplier<WebConfigFile.State> webConfig, Supplier<StateView> latestView, NodeMetrics metrics) {
-        this.latestView = latestView;
+            Supplier<WebConfigFile.State> webConfig, StateReader reader, Readiness readiness, NodeMetrics metrics) {
+        this.reader = reader;
+        this.readiness = readiness;
         this.webConfig = webConfig;
         this.failedLogins = new FailedLogins(metrics);
         this.rateLimit = webConfig
@@ -107,8 +112,8 @@ public final class RequestAuthenticator implements AutoCloseable {
     }
 
     /**
-     * Applies the rate limit to a request, and authenticates it. The future may complete on a password verifier thread,
-     * so callers must do further work on another executor.
+     * Applies the rate limit to a request, and authenticates it. The future may complete on a password verifier or Raft
+     * thread, so callers must do further work on another executor.
      *
      * @param authorization the {@code Authorization} header, or null if it is absent
      * @param certificate supplies the certificate that the client presented, if any
@@ -132,8 +137,11 @@ public final class RequestAuthenticator implements AutoCloseable {
             return CompletableFuture.completedFuture(Decision.admit(
                     verified.map(each -> List.copyOf(CertificateNames.of(each))).orElse(List.of())));
         }
-        if (authorization == null && admitsWithoutPassword(isWrite)) {
+        if (authorization == null && admitsWithoutPassword(reader.latestView(), isWrite)) {
             return CompletableFuture.completedFuture(Decision.admit(Grant.UNAUTHENTICATED));
+        }
+        if (authorization == null && isWrite && !readiness.hasStarted()) {
+            return decideWhenCaughtUp(address.get());
         }
         Denial denial = BasicCredentials.hasScheme(authorization) ? Denial.WRONG_PASSWORD : Denial.NO_PASSWORD;
         return BasicCredentials.parse(authorization)
@@ -141,9 +149,23 @@ public final class RequestAuthenticator implements AutoCloseable {
                 .orElseGet(() -> CompletableFuture.completedFuture(denyUnauthorized(denial, address.get())));
     }
 
+    /**
+     * Decides on a write without credentials, for which a starting node may not have loaded the entry yet. Senders do
+     * not retry a 401. Reads cannot wait like this, because an operator must be able to log in without a quorum.
+     */
+    private CompletableFuture<Decision> decideWhenCaughtUp(String address) {
+        return reader.readLinearizable().handle((view, failure) -> {
+            if (failure != null) {
+                return Decision.deny(Denial.STARTING);
+            }
+            return admitsWithoutPassword(view, /* isWrite= */ true)
+                    ? Decision.admit(Grant.UNAUTHENTICATED)
+                    : denyUnauthorized(Denial.NO_PASSWORD, address);
+        });
+    }
+
     /** The handlers check the permission for each group. Reads without such a check must not open to mere senders. */
-    private boolean admitsWithoutPassword(boolean isWrite) {
-        StateView view = latestView.get();
+    private static boolean admitsWithoutPassword(StateView view, boolean isWrite) {
         Rules current = view.rules().document();
         // An older member may have accepted the entry as a user's, and older entries would add the grants of '*'.
         return view.logFormat() >= LogFormat.LASTING_RUNS

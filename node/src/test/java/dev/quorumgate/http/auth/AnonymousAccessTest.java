@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,12 +42,14 @@ class AnonymousAccessTest {
     private static final String ETL = authHeader("etl:secret");
     private static final String OPS = authHeader("ops:secret");
 
+    private Path webConfig;
     private TestServer server;
 
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
+        webConfig = Files.writeString(directory.resolve("web.yml"), USERS);
         server = TestServer.builder()
-                .webConfig(Files.writeString(directory.resolve("web.yml"), USERS))
+                .webConfig(webConfig)
                 .enableAdminApi()
                 .start()
                 .useRealTime()
@@ -165,6 +169,39 @@ class AnonymousAccessTest {
             assertThat(open.put("/metrics/job/legacy", "m 1\n").status()).isEqualTo(200);
             assertThat(open.put("/metrics/job/etl-1", "m 1\n").status()).isEqualTo(403);
             assertThat(open.get("/metrics").text()).contains("legacy").doesNotContain("anonymous_push_time_seconds{");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"(anonymous), 200", "etl, 401"})
+    void pushToStartingNodeWaitsForTheRules(String user, int status) throws Exception {
+        try (TestServer starting =
+                TestServer.builder().webConfig(webConfig).starting().start()) {
+            starting.log.holdReads();
+            FutureTask<Reply> push = new FutureTask<>(() -> starting.put("/metrics/job/legacy", "m 1\n"));
+            new Thread(push).start();
+            await().until(() -> starting.log.pendingCount() == 1);
+
+            starting.applyRules("access: [{user: " + user + ", may: push}]");
+            starting.log.release();
+
+            assertThat(push.get().status()).isEqualTo(status);
+        }
+    }
+
+    @Test
+    void startingNodeWithoutQuorumAsksSendersToRetryAndOperatorsToLogIn() throws IOException {
+        try (TestServer starting =
+                TestServer.builder().webConfig(webConfig).starting().start()) {
+            starting.log.failReads(new ReadUnavailableException("no leader"));
+
+            Reply push = starting.put("/metrics/job/legacy", "m 1\n");
+
+            assertThat(push.status()).isEqualTo(503);
+            assertThat(push.header("Retry-After")).isEqualTo("1");
+            assertThat(starting.get("/cluster").status()).isEqualTo(401);
+            starting.readiness.markReady();
+            assertThat(starting.put("/metrics/job/legacy", "m 1\n").status()).isEqualTo(401);
         }
     }
 

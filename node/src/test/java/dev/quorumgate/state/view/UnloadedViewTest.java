@@ -23,6 +23,7 @@ class UnloadedViewTest {
 
         assertThat(view.isLoaded()).isTrue();
         assertThat(unloaded.isLoaded()).isFalse();
+        assertThat(unloaded.logFormat()).isEqualTo(view.logFormat());
         assertThat(unloaded.byKey().size()).isZero();
         assertThat(Permissions.of(unloaded.rules().document(), List.of("eve")).isAllowedForAll(Permission.ADMIN))
                 .isFalse();
