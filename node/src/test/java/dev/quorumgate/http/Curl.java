@@ -50,8 +50,8 @@ public final class Curl {
     }
 
     /** Returns the output of {@code openssl s_client} for a handshake with the given options. */
-    public static String handshakeOutput(TestServer server, String options) {
-        return runOpensslClient(server.port(), options).output();
+    public static String handshakeOutput(int port, String options) {
+        return runOpensslClient(port, options).output();
     }
 
     /**

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /** Validates client certificates against trusted CAs and a list of allowed names, both optional. Thread-safe. */
@@ -51,6 +52,16 @@ public final class ClientTrustManager extends TrustManagerAdapter {
         if (!allowedNames.isEmpty() && AlternativeNames.of(chain[0]).stream().noneMatch(allowedNames::contains)) {
             throw new CertificateException("the client's certificate has none of the allowed names");
         }
+    }
+
+    /**
+     * Also covers TLS 1.2, because the callers do not check the certificate of a resumed session. The JDK sends an
+     * empty ticket for a session that has a bound value.
+     */
+    @Override
+    void preventResumption(SSLSession session) {
+        super.preventResumption(session);
+        session.putValue(ClientTrustManager.class.getName(), true);
     }
 
     @Override

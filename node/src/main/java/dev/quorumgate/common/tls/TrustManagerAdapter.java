@@ -48,7 +48,7 @@ abstract class TrustManagerAdapter extends X509ExtendedTrustManager {
      * for a day, even after it has expired or its CA was removed. A TLS 1.2 server has already announced a session
      * ticket at this point, and must send it.
      */
-    private static void preventResumption(SSLSession session) {
+    void preventResumption(SSLSession session) {
         if (session.getProtocol().equals("TLSv1.3")) {
             session.invalidate();
         }

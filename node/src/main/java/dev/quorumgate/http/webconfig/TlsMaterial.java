@@ -41,6 +41,10 @@ public record TlsMaterial(Credentials credentials, List<X509Certificate> clientC
                 : ClientTrustManager.withoutCaVerification(tls.clientAllowedNames());
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(new KeyManager[] {credentials.newKeyManager()}, new TrustManager[] {trust}, null);
+        if (tls.clientAuth().verifiesCertificate()) {
+            // A TLS 1.2 client without tickets could resume by session ID for a day, with an expired certificate.
+            context.getServerSessionContext().setSessionTimeout(1);
+        }
         return context;
     }
 

@@ -113,7 +113,8 @@ class TlsTest {
         String config = suites + "  prefer_server_cipher_suites: " + prefersServerOrder + "\n";
         try (TestServer server = start(TestCertificates.serverTlsConfig("ec") + config)) {
             assertThat(Curl.handshakeOutput(
-                            server, "-tls1_2 -cipher ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-ECDSA-AES256-GCM-SHA384"))
+                            server.port(),
+                            "-tls1_2 -cipher ECDHE-ECDSA-AES128-GCM-SHA256:ECDHE-ECDSA-AES256-GCM-SHA384"))
                     .contains("Cipher is " + chosen);
         }
     }
@@ -142,6 +143,27 @@ class TlsTest {
             Curl.Result result = Curl.get(server, "/-/healthy", options);
 
             assertThat(result.output()).as(result.toString()).startsWith(works ? "OK 200 2" : " 000 ");
+        }
+    }
+
+    /** A resumed session would outlive its certificate. */
+    @ParameterizedTest
+    @ValueSource(strings = {"-tls1_2", "-tls1_2 -no_ticket"})
+    void clientMustPresentItsCertificateAgain(String protocol) throws Exception {
+        String config = "  client_auth_type: RequireAndVerifyClientCert\n  client_ca_file: "
+                + TestCertificates.certificate("ca") + "\n";
+        String client = "%s -alpn h2 -cert %s -key %s"
+                .formatted(protocol, TestCertificates.certificate("good"), TestCertificates.key("good"));
+        Path session = directory.resolve("session.pem");
+        try (TestServer server = start(TestCertificates.serverTlsConfig("ec") + config);
+                OtlpGrpcServer otlp = server.serveOtlp()) {
+            for (int port : List.of(server.port(), otlp.port())) {
+                assertThat(Curl.canHandshake(port, client + " -sess_out " + session))
+                        .isTrue();
+
+                await().untilAsserted(() -> assertThat(Curl.handshakeOutput(port, client + " -sess_in " + session))
+                        .contains("New, TLSv1.2"));
+            }
         }
     }
 
