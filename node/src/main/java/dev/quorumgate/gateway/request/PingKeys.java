@@ -5,7 +5,9 @@ import java.util.regex.Pattern;
 /** Recognizes the ping keys of Healthchecks, which are secrets at that service. */
 public final class PingKeys {
     private static final Pattern KEY = Pattern.compile("[\\w-]{22}");
-    private static final Pattern KEY_IN_PATH = Pattern.compile("(?<=/ping/)(job/)?(" + KEY + ")(?=/|$)");
+
+    /** Also matches the rejected paths of a client whose base URL ends in a slash, or lacks {@code /ping}. */
+    private static final Pattern KEY_IN_PATH = Pattern.compile("(/ping/++(job/++)?|^/++)(" + KEY + ")(?=/|$)");
 
     /** Matches names that consist of words, unlike the random keys. */
     private static final Pattern WORDS = Pattern.compile(String.join(
@@ -30,6 +32,6 @@ public final class PingKeys {
     public static String hideIn(String path) {
         return KEY_IN_PATH
                 .matcher(path)
-                .replaceFirst(match -> match.group(1) == null || isMisplacedKey(match.group(2)) ? "$1KEY" : "$0");
+                .replaceFirst(match -> match.group(2) == null || isMisplacedKey(match.group(3)) ? "$1KEY" : "$0");
     }
 }

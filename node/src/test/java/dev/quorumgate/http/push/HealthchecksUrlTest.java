@@ -79,6 +79,8 @@ class HealthchecksUrlTest {
     @CsvSource({
         KEY + "/payroll, KEY/payroll, 403",
         KEY + ", KEY, 400",
+        "/" + KEY + "/payroll, /KEY/payroll, 400",
+        "job//" + KEY + "/payroll, job//KEY/payroll, 400",
         "job/" + KEY + "/payroll/0, job/KEY/payroll/0, 403",
         "job/nightly-database-dumps/0, job/nightly-database-dumps/0, 403"
     })
@@ -94,6 +96,16 @@ class HealthchecksUrlTest {
         assertThat(server.get("/api/v2/refused-pushes").text())
                 .contains("GET /ping/" + shown)
                 .doesNotContain(KEY);
+    }
+
+    @Test
+    void accessLogHidesKeyIfBaseUrlLacksPing() throws IOException {
+        try (LogCapture logs = LogCapture.open(Level.INFO, AccessLog.class)) {
+            server.get("/" + KEY + "/without-ping");
+
+            await().untilAsserted(() -> assertThat(logs.events())
+                    .anyMatch(event -> String.valueOf(event.getKeyValuePairs()).contains("/KEY/without-ping")));
+        }
     }
 
     @Test
