@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.rules;
 
+import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
@@ -101,7 +102,7 @@ public final class RuleWarnings {
             return Optional.of(" does not refer to a grouping label; rules select groups, not metrics");
         }
         String pattern = WILDCARD.matcher(matcher.value()).replaceAll("$1.*");
-        String advice = "; write " + matcher.name() + (isNegation(matcher) ? "!~" : "=~") + "\"" + pattern + "\"";
+        String advice = "; write " + matcher.name() + (isNegation(matcher) ? "!~" : "=~") + GoQuote.quoteWhole(pattern);
         if (!pattern.equals(matcher.value())) {
             return Optional.of(" has a * that is not a wildcard" + advice);
         }
@@ -146,12 +147,18 @@ public final class RuleWarnings {
             rule.selector().matchers().stream()
                     .filter(matcher -> matcher.name().equals(GroupingKey.JOB)
                             && matcher.operator() == LabelMatcher.Operator.MATCHES
-                            && LIST_OF_NAMES.matcher(matcher.value()).matches()
-                            && matcher.literalValues().isEmpty())
+                            && looksLikeList(matcher))
                     .forEach(matcher -> warnings.add(rules.lines().nameRule(position)
                             + " expects its jobs only after their first run; to expect them before, list at most 128 whole names,"
-                            + " as in a|b, and write \\\\. for a dot"));
+                            + " as in a|b, write \\\\. for a dot, and give patterns a rule of their own"));
         }
+    }
+
+    /** Detects names with an unescaped dot, and names beside a pattern, as in {@code a|etl-.*}. */
+    private static boolean looksLikeList(LabelMatcher matcher) {
+        return LIST_OF_NAMES.matcher(matcher.value()).matches()
+                ? matcher.literalValues().isEmpty()
+                : matcher.value().contains("|") && matcher.hasLiteralAlternative();
     }
 
     private static boolean isAnyJob(LabelMatcher matcher) {

@@ -98,7 +98,7 @@ public final class RulesWriter {
 
     /** Returns a YAML string. YAML's double quotes have all of Go's escapes. */
     static String quote(String text) {
-        return GoQuote.quote(text);
+        return GoQuote.quoteWhole(text);
     }
 
     /** Returns a selector as the value of {@code match}. */
@@ -110,8 +110,8 @@ public final class RulesWriter {
 
     private static String formatMatcher(LabelMatcher matcher) {
         String name = matcher.name();
-        return (NameRules.LEGACY.isValidLabelName(name) ? name : GoQuote.quote(name))
+        return (NameRules.LEGACY.isValidLabelName(name) ? name : GoQuote.quoteWhole(name))
                 + matcher.operator().symbol()
-                + GoQuote.quote(matcher.value());
+                + GoQuote.quoteWhole(matcher.value());
     }
 }

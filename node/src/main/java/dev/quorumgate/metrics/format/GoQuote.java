@@ -21,9 +21,19 @@ public final class GoQuote {
     }
 
     public static String quote(byte[] bytes, int from, int to) {
+        return quote(bytes, from, to, LENGTH_MAX);
+    }
+
+    /** Quotes text that is parsed again, and so must not be truncated. */
+    public static String quoteWhole(String text) {
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        return quote(bytes, 0, bytes.length, Integer.MAX_VALUE);
+    }
+
+    private static String quote(byte[] bytes, int from, int to, int lengthMax) {
         StringBuilder quoted = new StringBuilder("\"");
         for (int offset = from; offset < to; ) {
-            if (quoted.length() > LENGTH_MAX) {
+            if (quoted.length() > lengthMax) {
                 quoted.append('…');
                 break;
             }

@@ -192,6 +192,11 @@ public final class LabelMatcher {
                 : List.of();
     }
 
+    /** Returns whether the matcher spells out at least one value, as {@code a|b.*} does. */
+    public boolean hasLiteralAlternative() {
+        return alternatives().stream().anyMatch(Glob::isLiteral);
+    }
+
     /** Returns a matcher for one value of the same label. */
     LabelMatcher narrowTo(String literal) {
         return new LabelMatcher(name, Operator.EQUAL, literal, Optional.empty());

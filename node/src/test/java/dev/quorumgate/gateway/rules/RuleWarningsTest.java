@@ -35,6 +35,7 @@ class RuleWarningsTest {
             team!="*-dev"   # write team!~".*-dev"
             job="a|b"       # is compared literally; write job=~"a|b"
             job="etl-.*"    # is compared literally; write job=~"etl-.*"
+            job=~"a\\\\.b-*" # write job=~"a\\\\.b-.*"
             """)
     void correctsMatcherThatWasMeantAsPattern(String matcher, String advice) throws InvalidRulesException {
         assertThat(RuleWarnings.findWithoutCluster(
@@ -60,6 +61,28 @@ class RuleWarningsTest {
         assertThat(RuleWarnings.findWithoutCluster(rules))
                 .hasSize(count)
                 .allMatch(warning -> warning.contains("one entry admits what the other excludes"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '#', textBlock = """
+            db.eu|db.us     # 1
+            a|b|etl-.*      # 1
+            a|b|db-?backup  # 1
+            a\\\\.x|b.y     # 1
+            ^(a|b.y)$       # 1
+            a|b             # 0
+            db-(eu|us)      # 0
+            a\\\\.x|b       # 0
+            (db|web)-.*     # 0
+            db-.*|web-.*    # 0
+            db-?backup      # 0
+            """)
+    void warnsIfListOfJobsDeclaresNone(String pattern, int count) throws InvalidRulesException {
+        Rules rules = RulesParser.parse("rules: [{match: 'job=~\"" + pattern + "\"', expected_every: 1d}]");
+
+        assertThat(RuleWarnings.findWithoutCluster(rules))
+                .hasSize(count)
+                .allMatch(warning -> warning.contains("expects its jobs only after their first run"));
     }
 
     @Test

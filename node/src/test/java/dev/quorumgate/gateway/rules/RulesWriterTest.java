@@ -38,6 +38,19 @@ class RulesWriterTest {
     }
 
     @Test
+    void writesLongValuesWhole() throws InvalidRulesException {
+        Rules stored = RulesParser.parse("""
+                rules: [{match: 'job=~"LONG|sum"', aggregate: true, drop_labels: [LONG]}]
+                access: [{user: LONG, match: 'job!~"LONG|secret"', may: scrape}]
+                """.replace("LONG", "x".repeat(250)));
+
+        Rules reread = RulesParser.parse(RulesWriter.keepOnlyProtections(stored).text());
+
+        assertThat(reread.list()).isEqualTo(stored.list());
+        assertThat(reread.access()).isEqualTo(stored.access());
+    }
+
+    @Test
     void keepsNothingOfRulesWithoutProtections() throws InvalidRulesException {
         assertThat(RulesWriter.keepOnlyProtections(RulesParser.parse("rules: [{match: '{}', expire_after: 1d}]")))
                 .isEqualTo(Rules.NONE);
