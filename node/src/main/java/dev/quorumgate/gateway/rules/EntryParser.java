@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
 
 /** Parses one rule or one access entry, and records its errors in the mapping. */
 final class EntryParser {
-    static final String UNTIL_UPGRADED = " while a member runs " + LogFormat.OLDEST_PEER_VERSION;
+    static final String UNTIL_UPGRADED =
+            " while a member runs " + LogFormat.OLDEST_PEER_VERSION + " or has not yet reported its version";
 
     private static final int LIST_LENGTH_MAX = 20;
     private static final String MATCH = "match";
