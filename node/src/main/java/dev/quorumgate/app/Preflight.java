@@ -159,8 +159,11 @@ final class Preflight {
                 file.requireValid();
                 RuleWarnings.findWithoutCluster(file.lastValidRules())
                         .forEach(warning -> warnings.add("--rules.file: " + warning));
-                validWebConfig.ifPresent(web -> warnings.addAll(
-                        MissingUsersCheck.findLockouts(config.cluster().self().name(), file.lastValidRules(), web)));
+                validWebConfig.ifPresent(web -> warnings.addAll(MissingUsersCheck.findWarnings(
+                        config.cluster().self().name(),
+                        file.lastValidRules(),
+                        web,
+                        /* onlyLockouts= */ config.web().configFile().isEmpty())));
             }
         } catch (IOException e) {
             String.valueOf(e.getMessage()).lines().forEach((isRequired ? problems : warnings)::add);

@@ -70,6 +70,9 @@ class PreflightTest {
         Preflight.Result result = runPreflight(flags);
         assertThat(result.problems()).isEmpty();
         assertThat(result.warnings()).singleElement().asString().contains("lock clients out", "opz");
+
+        Files.writeString(rules, "access: [{user: ops, may: scrape}, {user: etl, may: push}]");
+        assertThat(runPreflight(flags).warnings()).singleElement().asString().contains("\"etl\" cannot authenticate");
     }
 
     private static Preflight.Result runPreflight(String flags) throws InvalidConfigException {

@@ -20,16 +20,18 @@ public final class MissingUsersCheck {
     private MissingUsersCheck() {}
 
     public static void warnAboutLockouts(String node, StateView view, WebConfigFile webConfig) {
-        findLockouts(node, view.rules().document(), webConfig.state().config()).forEach(logger::warn);
+        findWarnings(node, view.rules().document(), webConfig.state().config(), /* onlyLockouts= */ true)
+                .forEach(logger::warn);
     }
 
-    /** Returns a warning if the rules lock out the clients of this web configuration. */
-    public static List<String> findLockouts(String node, Rules rules, WebConfig webConfig) {
+    /** Returns a warning if the users of the rules differ from those of this web configuration. */
+    public static List<String> findWarnings(String node, Rules rules, WebConfig webConfig, boolean onlyLockouts) {
         return AccessUserCheck.of(rules)
                 .findProblems(Map.of(node, HostDiagnosticsCollector.toAuthenticationConfig(webConfig)))
                 .stream()
-                .filter(AccessUserCheck.Problem::locksOut)
-                .map(problem -> "the access rules lock clients out: " + problem.formatMessage())
+                .filter(problem -> problem.locksOut() || !onlyLockouts)
+                .map(problem ->
+                        (problem.locksOut() ? "the access rules lock clients out: " : "") + problem.formatMessage())
                 .toList();
     }
 }

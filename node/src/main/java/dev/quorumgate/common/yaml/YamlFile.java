@@ -62,7 +62,7 @@ public final class YamlFile {
                     e.getProblemMark() == null
                             ? SourcePosition.startOf(file)
                             : SourcePosition.of(file, e.getProblemMark()),
-                    "this is not valid YAML: " + describeError(e));
+                    "this is not valid YAML: " + describeError(e) + describeNoBreakSpace(text, file));
         } catch (ReaderException e) {
             errors.add(
                     toSourcePosition(text, e.getPosition(), file),
@@ -91,6 +91,14 @@ public final class YamlFile {
         return problem.startsWith("found undefined alias") || "while scanning an alias".equals(e.getContext())
                 ? "a value that starts with * refers to an anchor that does not exist; put it in quotes"
                 : problem.replaceAll("[\\p{Cntrl}\\x{85}\\x{2028}\\x{2029}]", "?"); // may quote one character
+    }
+
+    /** Text that was copied from a web page can have this character, which looks like a space but is none in YAML. */
+    private static String describeNoBreakSpace(String text, Path file) {
+        int offset = text.indexOf('\u00a0');
+        return offset < 0
+                ? ""
+                : "; line " + toSourcePosition(text, offset, file).line() + " has a no-break space";
     }
 
     private static SourcePosition toSourcePosition(String text, int offset, Path file) {

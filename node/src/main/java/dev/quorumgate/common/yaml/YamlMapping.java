@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
@@ -29,6 +30,7 @@ public final class YamlMapping {
     private final Path file;
     private final ValidationErrors<SourcePosition> errors;
     private final SourcePosition position;
+    private final boolean isInBraces;
     private final Map<String, Entry> entries = new LinkedHashMap<>();
     private final Set<String> knownKeys = new TreeSet<>();
 
@@ -65,6 +67,7 @@ public final class YamlMapping {
         this.file = file;
         this.errors = errors;
         this.position = positionOf(node);
+        this.isInBraces = node.getFlowStyle() == FlowStyle.FLOW;
         for (NodeTuple tuple : node.getValue()) {
             SourcePosition keyPosition = positionOf(tuple.getKeyNode());
             if (!(tuple.getKeyNode() instanceof ScalarNode key)) {
@@ -139,9 +142,16 @@ public final class YamlMapping {
         for (Map.Entry<String, Entry> entry : entries.entrySet()) {
             String key = entry.getKey();
             if (!keys.contains(key)) {
+                // Between braces, a comma ends a value, and the rest becomes a key without a value.
+                boolean isRestOfValue =
+                        isInBraces && entry.getValue().value.getTag().equals(Tag.NULL);
                 errors.add(
                         entry.getValue().keyPosition,
-                        YamlValueFormatter.quoteOrRedact(key) + " is unknown; expected one of " + keys);
+                        YamlValueFormatter.quoteOrRedact(key) + " is unknown; "
+                                + (isRestOfValue
+                                        ? "put a value that has a comma in quotes, or use one of "
+                                        : "expected one of ")
+                                + keys);
                 isValid = false;
             } else if (entry.getValue().value instanceof ScalarNode value
                     && (value.getTag().equals(Tag.NULL) || value.getValue().isEmpty())) {
@@ -178,7 +188,7 @@ public final class YamlMapping {
     public Map<String, Scalar> readScalarMap() {
         Map<String, Scalar> scalars = new LinkedHashMap<>();
         knownKeys.addAll(entries.keySet());
-        entries.forEach((key, entry) -> toScalar("the value of each key", entry.value())
+        entries.forEach((key, entry) -> toScalar("the value of " + YamlValueFormatter.quoteOrRedact(key), entry.value())
                 .ifPresent(scalar -> scalars.put(key, new Scalar(key, scalar.value, scalar.position, errors))));
         return scalars;
     }

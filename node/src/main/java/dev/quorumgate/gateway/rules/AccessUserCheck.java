@@ -85,6 +85,10 @@ public record AccessUserCheck(List<String> users) {
         }
         String cause =
                 quoteNames(unknownUsers) + " cannot authenticate, because the web configuration has " + auth.describe();
+        if (unknownUsers.stream().anyMatch("anonymous"::equalsIgnoreCase) && !users.contains(Grant.ANONYMOUS)) {
+            return Optional.of(
+                    new Problem(members, true, cause, "for clients without credentials, write " + Grant.ANONYMOUS));
+        }
         if (auth.users().isEmpty()) {
             String advice = auth.asksForCertificates()
                     ? "set client_auth_type to RequireAndVerifyClientCert or VerifyClientCertIfGiven"

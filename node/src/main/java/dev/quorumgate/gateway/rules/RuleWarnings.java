@@ -24,6 +24,8 @@ import java.util.stream.Stream;
 public final class RuleWarnings {
     private static final Pattern WILDCARD = Pattern.compile("(^|[-_])\\*");
     private static final Pattern LIST_OF_NAMES = Pattern.compile("(?:\\(\\?:|[-\\w|():]|\\.\\w)++");
+    private static final Pattern SPACED_SEPARATOR = Pattern.compile("\\s++\\|\\s*+|\\|\\s++");
+    private static final Pattern COMMA_SEPARATED = Pattern.compile("[-\\w]++(, ?[-\\w]++)++");
     private static final int COUNT_MAX = 100;
 
     private RuleWarnings() {}
@@ -101,13 +103,24 @@ public final class RuleWarnings {
         if (matcher.name().startsWith("__")) {
             return Optional.of(" does not refer to a grouping label; rules select groups, not metrics");
         }
-        String pattern = WILDCARD.matcher(matcher.value()).replaceAll("$1.*");
-        String advice = "; write " + matcher.name() + (isNegation(matcher) ? "!~" : "=~") + GoQuote.quoteWhole(pattern);
-        if (!pattern.equals(matcher.value())) {
-            return Optional.of(" has a * that is not a wildcard" + advice);
+        String value = matcher.value();
+        String pattern = WILDCARD.matcher(value).replaceAll("$1.*");
+        if (!pattern.equals(value)) {
+            return Optional.of(" has a * that is not a wildcard" + formatAdvice(matcher, pattern));
         }
-        return Optional.of(" is compared literally" + advice)
-                .filter(any -> !matcher.operator().hasPattern() && (pattern.contains("|") || pattern.contains(".*")));
+        if (!matcher.operator().hasPattern()) {
+            return Optional.of(" is compared literally" + formatAdvice(matcher, value))
+                    .filter(any -> value.contains("|") || value.contains(".*"));
+        }
+        String list = COMMA_SEPARATED.matcher(value).matches()
+                ? value.replaceAll(", ?", "|")
+                : SPACED_SEPARATOR.matcher(value).replaceAll("|");
+        return Optional.of(" has spaces or commas that count as part of a name" + formatAdvice(matcher, list))
+                .filter(any -> !list.equals(value));
+    }
+
+    private static String formatAdvice(LabelMatcher matcher, String pattern) {
+        return "; write " + matcher.name() + (isNegation(matcher) ? "!~" : "=~") + GoQuote.quoteWhole(pattern);
     }
 
     private static boolean isNegation(LabelMatcher matcher) {

@@ -22,6 +22,7 @@ class AccessUserCheckTest {
             * elt   | etl     | none       | true  | "etl" gets only the permissions of '*'
             etl     |         | unverified | true  | client_auth_type does not verify certificates
             host1   | etl     | verified   | true  | the names in client certificates are ignored
+            anonymous etl | etl | none     | true  | for clients without credentials, write (anonymous)
             etl old | etl     | none       | false | "old" cannot authenticate
             etl     | etl ops | none       | false | "ops" gets 403
             """)

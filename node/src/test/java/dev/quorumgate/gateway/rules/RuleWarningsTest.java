@@ -33,6 +33,8 @@ class RuleWarningsTest {
             job=~"backup-*" # write job=~"backup-.*"
             job!~"etl-*"    # write job!~"etl-.*"
             team!="*-dev"   # write team!~".*-dev"
+            job=~"a | b| c" # part of a name; write job=~"a|b|c"
+            job!~"a,b, c"   # part of a name; write job!~"a|b|c"
             job="a|b"       # is compared literally; write job=~"a|b"
             job="etl-.*"    # is compared literally; write job=~"etl-.*"
             job=~"a\\\\.b-*" # write job=~"a\\\\.b-.*"
@@ -76,6 +78,8 @@ class RuleWarningsTest {
             (db|web)-.*     # 0
             db-.*|web-.*    # 0
             db-?backup      # 0
+            a b|c d         # 0
+            db[0-9]{1,2}    # 0
             """)
     void warnsIfListOfJobsDeclaresNone(String pattern, int count) throws InvalidRulesException {
         Rules rules = RulesParser.parse("rules: [{match: 'job=~\"" + pattern + "\"', expected_every: 1d}]");

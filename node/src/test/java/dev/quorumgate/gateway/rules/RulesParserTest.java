@@ -40,7 +40,8 @@ class RulesParserTest {
             rules: [{match: '{}', schedule: '@daily', expected_every: 1h}]  | 1:23: schedule: a rule takes either
             rules: [{match: '{}', failed_when: 'a = 0'}]   | 1:36: failed_when: expected the name of a metric
             rules: [{match: '{}', failed_when: 'a > 0 or b > 0'}]           | 1:36: failed_when: expected the name of a metric
-            rules: [{match: '{}', labels: {a: "\\ud800"}}] | 1:35: the value of each key: expected text without a lone surrogate
+            rules: [{match: '{}', labels: {a: "\\ud800"}}] | 1:35: the value of 'a': expected text without a lone surrogate
+            rules: [{match: '{}', labels: {team: }}]       | 1:37: the value of 'team': expected a string
             rules: [{match: '{}', run_labels: job}]        | 1:35: run_labels: expected the name of a grouping label
             rules: [{match: '{}', run_labels: [a, __b]}]   | 1:39: run_labels: expected the name of a grouping label
             rules: [{match: '{}', run_labels: 'a, b'}]     | 1:35: run_labels: expected the name of a grouping label
@@ -58,6 +59,14 @@ class RulesParserTest {
                 .message()
                 .startsWith(message)
                 .hasLineCount(1);
+    }
+
+    @Test
+    void namesCausesThatTheEditorDoesNotShow() {
+        assertThatThrownBy(() -> RulesParser.parse("rules: [{match: '{}', schedule: 0 3,15 * * *}]"))
+                .hasMessageContaining("put a value that has a comma in quotes");
+        assertThatThrownBy(() -> RulesParser.parse("rules:\n  - match:\u00a0'{}'\n    grace: 1h\n"))
+                .hasMessageEndingWith("line 2 has a no-break space");
     }
 
     @ParameterizedTest
