@@ -89,7 +89,7 @@ class CliCommandsTest {
                         "1"),
                 new Command("job retire etl --dry-run", "(?s)GROUP.*job=\"etl\"", "matching", "1"),
                 new Command("push - --job etl -g zone=eu", "accepted +yes", "accepted", "true"),
-                new Command("import NODE --dry-run", "unchanged +1 group", "dry_run", "true"),
+                new Command("import BACKUP --dry-run", "(?s)GROUP +FAMILIES .*job=\"etl\"", "dry_run", "true"),
                 new Command("wipe --dry-run", "groups +1", "groups", "1"),
                 new Command("top", "(?s)GROUP .*JOB +GROUPS .*etl +1 ", "jobs/0/job", "etl"),
                 new Command("doctor", "warnings +\\d+\\npassed +[1-9]", "errors", "\\d+"),
@@ -281,10 +281,7 @@ class CliCommandsTest {
     }
 
     private String fillPlaceholders(String text) {
-        return text.replace("CLUSTER_ID", clusterId)
-                .replace("BACKUP", backup)
-                .replace("STORAGE", storage)
-                .replace("NODE --", cluster.node("n1").gateway().url() + " --");
+        return text.replace("CLUSTER_ID", clusterId).replace("BACKUP", backup).replace("STORAGE", storage);
     }
 
     private static String[] concat(String[] arguments, String... extraArguments) {

@@ -8,9 +8,11 @@ import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.NodeAddress;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.programs.Pushgateway;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,7 +32,7 @@ class CliConnectionsTest {
         NodeAddress node = run.cluster().nodes(1).start().leader().address();
         Cli cli = cli(run, node, "");
 
-        for (String[] command : commandsForHost("my_gateway", node)) {
+        for (String[] command : commandsForHost(run, "my_gateway", node)) {
             cli.runChecked(command);
         }
         assertThat(cli.run("import", "https://my_gateway:" + node.httpPort()).err())
@@ -59,19 +61,20 @@ class CliConnectionsTest {
                 + " -Dhttps.proxyPort=" + port + " -Dhttp.nonProxyHosts=other.test ";
         String remedy = "-Dhttp.nonProxyHosts=other.test|gateway.test";
 
-        for (String[] command : commandsForHost("gateway.test", node)) {
+        for (String[] command : commandsForHost(run, "gateway.test", node)) {
             Cli.Result failed = cli(run, node, options).run(command);
             assertThat(failed.out() + failed.err()).contains("through the proxy 127.0.0.1:" + port, "'" + remedy + "'");
             cli(run, node, options + remedy).runChecked(command);
         }
     }
 
-    private static List<String[]> commandsForHost(String host, NodeAddress node) {
-        String url = "http://" + host + ":" + node.httpPort();
+    private static List<String[]> commandsForHost(TestRun run, String host, NodeAddress node) throws Exception {
+        String url = "http://" + host + ":";
+        int pushgatewayPort = URI.create(Pushgateway.start(run).url()).getPort();
         return List.of(
                 new String[] {"status", "--endpoints=" + host + ":" + node.adminPort()},
-                new String[] {"doctor", "--http=" + url},
-                new String[] {"import", url});
+                new String[] {"doctor", "--http=" + url + node.httpPort()},
+                new String[] {"import", url + pushgatewayPort});
     }
 
     private static Cli cli(TestRun run, NodeAddress node, String options) throws IOException {

@@ -242,12 +242,13 @@ class DoctorTest {
         Cli.Result withCa = cli.run("doctor", "--all", "--http=" + url, "--http-ca-file=" + certificates.ca());
         Cli.Result withoutCa = cli.run("doctor", "--all", "--http=" + url);
         String tls = Files.readString(config);
-        Map<String, String> authConfigs = Map.of(
-                "needs a password",
-                tls + USERS,
-                "needs a client certificate",
-                tls.replace("}", ", client_auth_type: RequireAnyClientCert}") + USERS);
-        for (Map.Entry<String, String> authConfig : authConfigs.entrySet()) {
+        // In this order, because a running node does not stop requiring certificates.
+        List<Map.Entry<String, String>> authConfigs = List.of(
+                Map.entry("needs a password", tls + USERS),
+                Map.entry(
+                        "needs a client certificate",
+                        tls.replace("}", ", client_auth_type: RequireAnyClientCert}") + USERS));
+        for (Map.Entry<String, String> authConfig : authConfigs) {
             Files.writeString(config, authConfig.getValue());
             Await.untilAsserted(
                     "a warning that the node " + authConfig.getKey(),
