@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -62,8 +63,9 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
     private static final long RECENT_ENTRIES_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
     private final LogIndexes log;
-    /** The {@link System#nanoTime} at which log entries last arrived from the leader. */
-    private final AtomicLong lastEntriesNanos = new AtomicLong(System.nanoTime() - RECENT_ENTRIES_NANOS);
+    private final LongSupplier nanoTime;
+    /** The time at which log entries last arrived from the leader. */
+    private final AtomicLong lastEntriesNanos;
 
     /** Provides the commit index and flush index of the local Raft log. */
     public interface LogIndexes {
@@ -74,8 +76,10 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
         long flushIndex();
     }
 
-    AppendReplyInterceptor(LogIndexes log) {
+    AppendReplyInterceptor(LogIndexes log, LongSupplier nanoTime) {
         this.log = log;
+        this.nanoTime = nanoTime;
+        this.lastEntriesNanos = new AtomicLong(nanoTime.getAsLong() - RECENT_ENTRIES_NANOS);
     }
 
     @Override
@@ -90,7 +94,7 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
                 Q message =
                         original instanceof AppendEntriesRequestProto request ? (Q) capCommitIndex(request) : original;
                 if (message instanceof AppendEntriesRequestProto request && request.getEntriesCount() > 0) {
-                    lastEntriesNanos.set(System.nanoTime());
+                    lastEntriesNanos.set(nanoTime.getAsLong());
                     responses.recordRequest(request);
                     super.onMessage((Q) stripCommittedEntries(request, log.commitIndex()));
                 } else {
@@ -253,7 +257,7 @@ public final class AppendReplyInterceptor implements ServerInterceptor {
         private AppendEntriesReplyProto correctHeartbeatReply(AppendEntriesReplyProto reply, boolean isRejected) {
             Long previousIndex = heartbeats.remove(reply.getServerReply().getCallId());
             if (isRejected) {
-                boolean isReceivingEntries = System.nanoTime() - lastEntriesNanos.get() < RECENT_ENTRIES_NANOS;
+                boolean isReceivingEntries = nanoTime.getAsLong() - lastEntriesNanos.get() < RECENT_ENTRIES_NANOS;
                 return isReceivingEntries ? toSuccessReply(reply, NO_INDEX) : reply;
             }
             return reply.getResult() == AppendResult.SUCCESS

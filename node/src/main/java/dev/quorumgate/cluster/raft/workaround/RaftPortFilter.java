@@ -75,7 +75,7 @@ public final class RaftPortFilter {
                                 TcpSegmentLimit.NAME, TcpSegmentLimit.LEVEL, TcpSegmentLimit.OPTION),
                         TcpSegmentLimit.BYTES);
             }
-            builder.intercept(new AppendReplyInterceptor(log))
+            builder.intercept(new AppendReplyInterceptor(log, System::nanoTime))
                     .intercept(votingPeriod)
                     .intercept(new DeposedLeaderCheck(currentTerm))
                     .intercept(new RecipientCheck(self))

@@ -2,9 +2,9 @@ package dev.quorumgate.cluster.raft.workaround;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.common.concurrent.SuspendAwareInstant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
@@ -29,6 +29,7 @@ class AppendReplyInterceptorTest {
     private final AtomicReference<ServerCall<Object, Object>> call = new AtomicReference<>();
     private volatile long committed = 3;
     private volatile long flushed = 5;
+    private long nanos;
     private ServerCall.Listener<Object> leader;
 
     @BeforeEach
@@ -44,15 +45,16 @@ class AppendReplyInterceptorTest {
                 return flushed;
             }
         };
-        leader = new AppendReplyInterceptor(log).interceptCall(recordedCall, new Metadata(), (corrected, headers) -> {
-            call.set(corrected);
-            return new ServerCall.Listener<>() {
-                @Override
-                public void onMessage(Object message) {
-                    received.add((AppendEntriesRequestProto) message);
-                }
-            };
-        });
+        leader = new AppendReplyInterceptor(log, () -> nanos)
+                .interceptCall(recordedCall, new Metadata(), (corrected, headers) -> {
+                    call.set(corrected);
+                    return new ServerCall.Listener<>() {
+                        @Override
+                        public void onMessage(Object message) {
+                            received.add((AppendEntriesRequestProto) message);
+                        }
+                    };
+                });
     }
 
     @Test
@@ -144,8 +146,7 @@ class AppendReplyInterceptorTest {
         call.get().sendMessage(rejectedHeartbeatReply());
         assertThat(replyResults()).containsExactly(AppendResult.SUCCESS);
 
-        SuspendAwareInstant arrived = SuspendAwareInstant.now();
-        Awaitility.await().until(() -> arrived.hasElapsed(java.time.Duration.ofMillis(250)));
+        nanos += TimeUnit.MILLISECONDS.toNanos(250);
         call.get().sendMessage(rejectedHeartbeatReply());
 
         assertThat(replyResults()).containsExactly(AppendResult.SUCCESS, AppendResult.INCONSISTENCY);
