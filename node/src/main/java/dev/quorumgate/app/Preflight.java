@@ -17,6 +17,7 @@ import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.http.server.HttpServer;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.storage.directory.DataDirectory;
 import dev.quorumgate.storage.directory.DataLayout;
 import java.io.IOException;
@@ -159,15 +160,19 @@ final class Preflight {
                 file.requireValid();
                 RuleWarnings.findWithoutCluster(file.lastValidRules())
                         .forEach(warning -> warnings.add("--rules.file: " + warning));
-                validWebConfig.ifPresent(web -> warnings.addAll(MissingUsersCheck.findWarnings(
-                        config.cluster().self().name(),
-                        file.lastValidRules(),
-                        web,
-                        /* onlyLockouts= */ config.web().configFile().isEmpty())));
+                validWebConfig.ifPresent(web -> checkUsers(file.lastValidRules(), web));
             }
         } catch (IOException e) {
             String.valueOf(e.getMessage()).lines().forEach((isRequired ? problems : warnings)::add);
         }
+    }
+
+    private void checkUsers(Rules rules, WebConfig web) {
+        MissingUsersCheck.findProblems(config.cluster().self().name(), rules, web).stream()
+                .filter(problem ->
+                        problem.locksOut() || config.web().configFile().isPresent())
+                .map(MissingUsersCheck::formatWarning)
+                .forEach(warnings::add);
     }
 
     private void checkPermissions() {

@@ -1,6 +1,7 @@
 package dev.quorumgate.app.wiring;
 
 import dev.quorumgate.gateway.rules.AccessUserCheck;
+import dev.quorumgate.gateway.rules.AccessUserCheck.Problem;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.state.rules.Rules;
@@ -20,18 +21,19 @@ public final class MissingUsersCheck {
     private MissingUsersCheck() {}
 
     public static void warnAboutLockouts(String node, StateView view, WebConfigFile webConfig) {
-        findWarnings(node, view.rules().document(), webConfig.state().config(), /* onlyLockouts= */ true)
+        findProblems(node, view.rules().document(), webConfig.state().config()).stream()
+                .filter(Problem::locksOut)
+                .map(MissingUsersCheck::formatWarning)
                 .forEach(logger::warn);
     }
 
-    /** Returns a warning if the users of the rules differ from those of this web configuration. */
-    public static List<String> findWarnings(String node, Rules rules, WebConfig webConfig, boolean onlyLockouts) {
+    /** Returns a problem if the users of the rules differ from those of this web configuration. */
+    public static List<Problem> findProblems(String node, Rules rules, WebConfig webConfig) {
         return AccessUserCheck.of(rules)
-                .findProblems(Map.of(node, HostDiagnosticsCollector.toAuthenticationConfig(webConfig)))
-                .stream()
-                .filter(problem -> problem.locksOut() || !onlyLockouts)
-                .map(problem ->
-                        (problem.locksOut() ? "the access rules lock clients out: " : "") + problem.formatMessage())
-                .toList();
+                .findProblems(Map.of(node, HostDiagnosticsCollector.toAuthenticationConfig(webConfig)));
+    }
+
+    public static String formatWarning(Problem problem) {
+        return (problem.locksOut() ? "the access rules lock clients out: " : "") + problem.formatMessage();
     }
 }

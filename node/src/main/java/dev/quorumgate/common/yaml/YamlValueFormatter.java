@@ -3,10 +3,12 @@ package dev.quorumgate.common.yaml;
 import dev.quorumgate.common.text.SpellingSuggestions;
 import java.util.Collection;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Formats user-supplied YAML keys and values for error messages. */
 public final class YamlValueFormatter {
     private static final int LENGTH_MAX = 40;
+    private static final Pattern PLAIN_WORDS = Pattern.compile("[A-Za-z0-9_. -]{1," + LENGTH_MAX + "}");
 
     private YamlValueFormatter() {}
 
@@ -15,7 +17,7 @@ public final class YamlValueFormatter {
      * because it may be part of a misplaced secret.
      */
     public static String quoteOrRedact(String value) {
-        return value.matches("[A-Za-z0-9_. -]{1," + LENGTH_MAX + "}") ? "'" + value + "'" : "something else";
+        return PLAIN_WORDS.matcher(value).matches() ? "'" + value + "'" : "something else";
     }
 
     /** Returns a "did you mean" suggestion with the closest match for a misspelled word. */
