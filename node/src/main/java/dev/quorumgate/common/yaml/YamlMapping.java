@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.yaml.snakeyaml.DumperOptions.FlowStyle;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
@@ -188,8 +189,9 @@ public final class YamlMapping {
     public Map<String, Scalar> readScalarMap() {
         Map<String, Scalar> scalars = new LinkedHashMap<>();
         knownKeys.addAll(entries.keySet());
-        entries.forEach((key, entry) -> toScalar("the value of " + YamlValueFormatter.quoteOrRedact(key), entry.value())
-                .ifPresent(scalar -> scalars.put(key, new Scalar(key, scalar.value, scalar.position, errors))));
+        entries.forEach((key, entry) -> toScalar(
+                        key, () -> "the value of " + YamlValueFormatter.quoteOrRedact(key), entry.value())
+                .ifPresent(scalar -> scalars.put(key, scalar)));
         return scalars;
     }
 
@@ -229,16 +231,20 @@ public final class YamlMapping {
     }
 
     private Optional<Scalar> toScalar(String key, Node node) {
-        return Optional.of(node)
-                .filter(candidate -> checkType(
-                        candidate instanceof ScalarNode && !candidate.getTag().equals(Tag.NULL),
-                        key,
-                        candidate,
-                        "a string"))
-                .map(ScalarNode.class::cast)
-                .filter(scalar ->
-                        checkType(Utf16.isWellFormed(scalar.getValue()), key, scalar, "text without a lone surrogate"))
-                .map(scalar -> new Scalar(key, scalar.getValue(), positionOf(scalar), errors));
+        return toScalar(key, () -> key, node);
+    }
+
+    /** Converts a node to a scalar, or records an error that names {@code subject}. */
+    private Optional<Scalar> toScalar(String key, Supplier<String> subject, Node node) {
+        if (!(node instanceof ScalarNode scalar) || node.getTag().equals(Tag.NULL)) {
+            errors.add(positionOf(node), subject.get() + ": expected a string");
+            return Optional.empty();
+        }
+        if (!Utf16.isWellFormed(scalar.getValue())) {
+            errors.add(positionOf(node), subject.get() + ": expected text without a lone surrogate");
+            return Optional.empty();
+        }
+        return Optional.of(new Scalar(key, scalar.getValue(), positionOf(node), errors));
     }
 
     /** Records a type error unless the value has the expected type. Returns true if the type is correct. */
