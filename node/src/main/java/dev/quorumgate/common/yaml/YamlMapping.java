@@ -237,11 +237,11 @@ public final class YamlMapping {
     /** Converts a node to a scalar, or records an error that names {@code subject}. */
     private Optional<Scalar> toScalar(String key, Supplier<String> subject, Node node) {
         if (!(node instanceof ScalarNode scalar) || node.getTag().equals(Tag.NULL)) {
-            errors.add(positionOf(node), subject.get() + ": expected a string");
+            addTypeError(subject.get(), node, "a string");
             return Optional.empty();
         }
         if (!Utf16.isWellFormed(scalar.getValue())) {
-            errors.add(positionOf(node), subject.get() + ": expected text without a lone surrogate");
+            addTypeError(subject.get(), node, "text without a lone surrogate");
             return Optional.empty();
         }
         return Optional.of(new Scalar(key, scalar.getValue(), positionOf(node), errors));
@@ -250,8 +250,12 @@ public final class YamlMapping {
     /** Records a type error unless the value has the expected type. Returns true if the type is correct. */
     private boolean checkType(boolean hasExpectedType, String key, Node value, String expected) {
         if (!hasExpectedType) {
-            errors.add(positionOf(value), key + ": expected " + expected);
+            addTypeError(key, value, expected);
         }
         return hasExpectedType;
+    }
+
+    private void addTypeError(String subject, Node value, String expected) {
+        errors.add(positionOf(value), subject + ": expected " + expected);
     }
 }
