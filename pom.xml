@@ -27,7 +27,7 @@
 
   <properties>
     <!-- The version of the jar, the packages, the image and the chart. Change it with scripts/version. -->
-    <revision>0.7.0</revision>
+    <revision>0.8.0</revision>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- What is built from; told by who builds, as scripts/quorumgate does. -->

@@ -168,11 +168,7 @@ class AdminServiceTest {
             assertThat(group.getLabelsList()).isEqualTo(labels);
             assertThat(group.getSeries()).isEqualTo(1);
         });
-        assertThat(adminStub()
-                        .getGroup(GetGroupRequest.newBuilder()
-                                .addAllLabels(labels)
-                                .build())
-                        .getExposition())
+        assertThat(readExposition(labels))
                 .isEqualTo("# TYPE m untyped\nm{instance=\"\",job=\"shown\",zone=\"eu\"} 1\n");
         assertThat(adminStub()
                         .deleteGroups(DeleteGroupsRequest.newBuilder()
@@ -343,10 +339,7 @@ class AdminServiceTest {
         assertThat(statusCodeOf(() -> listGroups("{job="))).isEqualTo(Status.Code.INVALID_ARGUMENT);
         assertThat(statusCodeOf(() -> push(List.of(label("zone", "eu")), "m 1\n", false)))
                 .isEqualTo(Status.Code.INVALID_ARGUMENT);
-        assertThat(statusCodeOf(() -> adminStub()
-                        .getGroup(GetGroupRequest.newBuilder()
-                                .addLabels(label("job", "nobody"))
-                                .build())))
+        assertThat(statusCodeOf(() -> readExposition(List.of(label("job", "nobody")))))
                 .isEqualTo(Status.Code.NOT_FOUND);
         assertThat(push(List.of(label("job", "a")), "m{ 1\n", false).getStatus())
                 .isEqualTo(400);
@@ -467,6 +460,14 @@ class AdminServiceTest {
                 .listGroups(ListGroupsRequest.newBuilder().setSelector(selector).build())
                 .forEachRemaining(groups::add);
         return groups;
+    }
+
+    private static String readExposition(List<Label> labels) {
+        StringBuilder text = new StringBuilder();
+        adminStub()
+                .streamGroup(GetGroupRequest.newBuilder().addAllLabels(labels).build())
+                .forEachRemaining(part -> text.append(part.getExposition().toStringUtf8()));
+        return text.toString();
     }
 
     private static PushReply push(List<Label> labels, String body, boolean isDryRun) {

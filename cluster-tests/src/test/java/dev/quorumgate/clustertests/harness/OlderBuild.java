@@ -12,7 +12,7 @@ import java.util.Map;
 /** Runs {@code quorumgate serve} from an earlier revision of this repository. */
 public final class OlderBuild implements Program {
     /** The only release whose programs must keep working, and from which a cluster can upgrade while it runs. */
-    public static final String PREVIOUS_RELEASE = "06d15207";
+    public static final String PREVIOUS_RELEASE = "e97b910a";
 
     private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
 

@@ -14,8 +14,6 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.state.command.LogFormat;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -76,22 +74,13 @@ class RollingUpgradeTest {
         Client gaugeSums = startClient((gateway, n) -> exportUpDown(gateway, "gauge", n, start + n % 2));
 
         restartAndLead(cluster, Program.QUORUMGATE, "n1", "n2");
-        // An old member must decide as the new ones do, so the new limits and keys wait for it.
+        // Members of both versions must apply the rules that a new node has parsed.
         String oldRules = cluster.cli().runChecked("rules", "get").out().strip();
-        Path large = Files.writeString(
-                run.directory("rules").resolve("large.yml"),
-                oldRules.replace("[", "[" + "{match: 'job=\"none\"', expire_after: 1d},".repeat(200)));
-        Cli newCli = Cli.of(run, List.of(cluster.node("n2").address().admin()));
-        assertThat(newCli.run("rules", "apply", large.toString()).err())
-                .contains("at most 200 entries while a member runs 0.6.0");
-        Path small = Files.writeString(
-                large.resolveSibling("small.yml"),
-                oldRules.replace("[", "[{match: 'job=\"none\"', expire_after: 1d},"));
-        newCli.runChecked("rules", "apply", small.toString());
+        Cli.of(run, List.of(cluster.node("n2").address().admin()))
+                .applyRules(oldRules.replace("[", "[{match: 'job=\"none\"', expire_after: 1d},"));
         restartAndLead(cluster, previous, "n2", "n1");
         restartAndLead(cluster, Program.QUORUMGATE, "n1", "n2", "n3");
         cluster.allNodes().forEach(node -> node.log().awaitMessage(NEWEST_FORMAT));
-        newCli.runChecked("rules", "apply", large.toString());
         awaitMoreRequests();
         isStopping = true;
         for (Client client : clients) {

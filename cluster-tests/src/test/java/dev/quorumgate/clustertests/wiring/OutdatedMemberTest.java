@@ -103,8 +103,8 @@ class OutdatedMemberTest {
                 .last()
                 .asString()
                 .contains(
-                        "cannot run beside a member older than 0.6.0, but 'n2' runs version 0.5.0",
-                        "upgrade all members to 0.6.0 first, or stop every older member");
+                        "cannot run beside a member older than 0.7.0, but 'n2' runs version 0.6.0",
+                        "upgrade all members to 0.7.0 first, or stop every older member");
     }
 
     private String initialMembersFlag() {
@@ -160,7 +160,7 @@ class OutdatedMemberTest {
                     format -> {
                         observer.onNext(NodeReport.newBuilder()
                                 .setMember(other.toProto())
-                                .setVersion("0.5.0")
+                                .setVersion("0.6.0")
                                 .setHeapBytes(1L << 30)
                                 .setLogFormatMax(format)
                                 .build());

@@ -36,7 +36,6 @@ import dev.quorumgate.proto.admin.DeleteSeriesReply;
 import dev.quorumgate.proto.admin.DeleteSeriesRequest;
 import dev.quorumgate.proto.admin.DiagnoseReply;
 import dev.quorumgate.proto.admin.DiagnoseRequest;
-import dev.quorumgate.proto.admin.GetGroupReply;
 import dev.quorumgate.proto.admin.GetGroupRequest;
 import dev.quorumgate.proto.admin.GetRulesReply;
 import dev.quorumgate.proto.admin.GetRulesRequest;
@@ -339,11 +338,6 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
     @Override
     public void listGroups(ListGroupsRequest request, StreamObserver<GroupSummary> observer) {
         executor.runStreaming(observer, (deadline, out) -> groups.list(request, deadline, out));
-    }
-
-    @Override
-    public void getGroup(GetGroupRequest request, StreamObserver<GetGroupReply> observer) {
-        executor.runUnary(observer, deadline -> groups.get(request, deadline));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.quorumgate.admin.service;
 
-import com.google.protobuf.ByteString;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.ChunkedOutputStream;
 import dev.quorumgate.admin.service.base.GrpcErrors;
@@ -23,7 +22,6 @@ import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.admin.DeleteGroupsReply;
 import dev.quorumgate.proto.admin.DeleteGroupsRequest;
-import dev.quorumgate.proto.admin.GetGroupReply;
 import dev.quorumgate.proto.admin.GetGroupRequest;
 import dev.quorumgate.proto.admin.GroupPart;
 import dev.quorumgate.proto.admin.GroupSummary;
@@ -38,10 +36,7 @@ import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import java.io.FilterOutputStream;
-import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -56,12 +51,6 @@ final class GroupCalls {
 
     /** The maximum number of groups sorted at a time while streaming a group list. */
     private static final int PAGE_SIZE_MAX = 5000;
-
-    /**
-     * The maximum size of a group's exposition text in one gRPC message, which is copied several times before it is
-     * sent.
-     */
-    private static final long TEXT_BYTES_MAX = Runtime.getRuntime().maxMemory() / 64;
 
     private final ClusterAdmin admin;
     private final StateReader reader;
@@ -89,15 +78,6 @@ final class GroupCalls {
             }
             query = query.withCursor(page.nextCursor());
         }
-    }
-
-    GetGroupReply get(GetGroupRequest request, CallDeadline deadline) throws Exception {
-        StateView view = readLinearizable(deadline);
-        Group group = requireGroup(request, view);
-        return GetGroupReply.newBuilder()
-                .setSummary(toDetailedSummary(view, group))
-                .setExpositionBytes(renderExposition(group))
-                .build();
     }
 
     void streamGroup(GetGroupRequest request, CallDeadline deadline, FlowControlledStream<GroupPart> out)
@@ -239,22 +219,5 @@ final class GroupCalls {
                 .setBytes(size.bytes())
                 .setExpired(group.isExpired())
                 .build();
-    }
-
-    private static ByteString renderExposition(Group group) throws IOException {
-        ByteString.Output text = ByteString.newOutput();
-        GroupTextWriter.write(group, new FilterOutputStream(text) {
-            @Override
-            public void write(byte[] bytes, int offset, int length) {
-                if (text.size() + length > TEXT_BYTES_MAX) {
-                    throw Status.RESOURCE_EXHAUSTED
-                            .withDescription(
-                                    "the group is too large for one message; use the StreamGroup call, or a newer CLI")
-                            .asRuntimeException();
-                }
-                text.write(bytes, offset, length);
-            }
-        });
-        return text.toByteString();
     }
 }

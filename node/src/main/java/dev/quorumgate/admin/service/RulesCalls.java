@@ -26,7 +26,6 @@ import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import dev.quorumgate.proto.admin.GetRulesReply;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
@@ -100,7 +99,7 @@ final class RulesCalls {
         }
         try {
             Client client = OperatorIdentity.currentClient();
-            Rules rules = RulesParser.parse(request.getText(), findLogFormat(client, deadline));
+            Rules rules = RulesParser.parse(request.getText());
             return addNextRuns(rules, apply(rules, request, expectedVersion, client, deadline))
                     .build();
         } catch (InvalidRulesException e) {
@@ -124,10 +123,8 @@ final class RulesCalls {
                 .governingRulesFile();
     }
 
-    /** Applies the content of {@code --rules.file}, which was parsed for the newest log format, and returns the warnings. */
-    List<String> applyFile(Rules parsed, long version, Client client, CallDeadline deadline) throws Exception {
-        int format = findLogFormat(client, deadline);
-        Rules rules = format == LogFormat.NEWEST ? parsed : RulesParser.parse(parsed.text(), format);
+    /** Applies the content of {@code --rules.file}, and returns the warnings. */
+    List<String> applyFile(Rules rules, long version, Client client, CallDeadline deadline) throws Exception {
         return apply(rules, ApplyRulesRequest.getDefaultInstance(), OptionalLong.of(version), client, deadline)
                 .getWarningsList();
     }
@@ -180,15 +177,6 @@ final class RulesCalls {
             }
         }
         return reply.setPreviousText(view.rules().document().text());
-    }
-
-    /** Returns the cluster's log format. A new or just upgraded cluster shows it only with its next entry. */
-    private int findLogFormat(Client client, CallDeadline deadline) throws Exception {
-        if (reader.latestView().logFormat() >= LogFormat.NEWEST) {
-            return LogFormat.NEWEST;
-        }
-        deadline.await(appender.append(client, new Command.Resume(Command.Resume.TRASH)));
-        return deadline.await(reader.readLinearizable()).logFormat();
     }
 
     private static UnsafeOperationException versionConflictError(long version) {

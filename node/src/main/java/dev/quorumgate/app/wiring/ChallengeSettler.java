@@ -4,7 +4,6 @@ import dev.quorumgate.cluster.peer.PeerClient;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.gateway.telemetry.Challenges;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -25,20 +24,13 @@ public final class ChallengeSettler {
     }
 
     private static List<List<Long>> askMembers(RaftNode node, PeerClient client, List<Long> fingerprints) {
+        // A member that is down must not hide locked-out senders.
+        List<Long> noLogins = Collections.nCopies(fingerprints.size(), Long.MAX_VALUE);
         List<CompletableFuture<List<Long>>> replies = node.configuration().allMembers().stream()
                 .filter(member -> !member.id().equals(node.id()))
-                .map(member -> client.fetchLoginAges(member, fingerprints, TIMEOUT)
-                        .exceptionally(failure -> assumeAges(failure, fingerprints.size())))
+                .map(member ->
+                        client.fetchLoginAges(member, fingerprints, TIMEOUT).exceptionally(failure -> noLogins))
                 .toList();
         return replies.stream().map(CompletableFuture::join).toList();
-    }
-
-    /**
-     * A member that is down must not hide locked-out senders. But during a rolling upgrade, a member of the previous
-     * release receives retries, but does not record them.
-     */
-    private static List<Long> assumeAges(Throwable failure, int count) {
-        boolean isOlder = Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
-        return Collections.nCopies(count, isOlder ? 0L : Long.MAX_VALUE);
     }
 }

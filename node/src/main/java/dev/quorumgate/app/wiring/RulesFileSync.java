@@ -9,7 +9,6 @@ import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.audit.AuditLog;
-import dev.quorumgate.gateway.rules.InvalidRulesException;
 import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.directory.NodeId;
@@ -124,7 +123,7 @@ public final class RulesFileSync {
                     .apply(content.rules(), version, actor)
                     .forEach(warning ->
                             AuditLog.write(actor, new AuditLog.Action("rules", warning), AuditLog.WARNING, 0));
-        } catch (OmissionException | InvalidRulesException e) {
+        } catch (OmissionException e) {
             if (rejection == null) {
                 difference = null; // so that the reason is logged
             }

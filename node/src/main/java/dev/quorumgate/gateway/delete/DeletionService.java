@@ -11,7 +11,6 @@ import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.rules.Permission;
@@ -210,8 +209,7 @@ public final class DeletionService {
                 .flatMap(group ->
                         Stream.ofNullable(view.history().trash().byKey().get(group.key())))
                 .filter(trashed -> trashed.group().wasPushed() && !trashed.isExpired(nowNanos))
-                .filter(trashed -> view.logFormat() < LogFormat.LASTING_RUNS
-                        || !trashed.group().isAggregated(view.rules().document()))
+                .filter(trashed -> !trashed.group().isAggregated(view.rules().document()))
                 .count();
     }
 

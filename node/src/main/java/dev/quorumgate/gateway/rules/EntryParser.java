@@ -4,14 +4,12 @@ import dev.quorumgate.common.yaml.YamlMapping;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.metrics.sum.GaugeMode;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.ScheduleSpec;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,9 +21,6 @@ import java.util.stream.Collectors;
 
 /** Parses one rule or one access entry, and records its errors in the mapping. */
 final class EntryParser {
-    static final String UNTIL_UPGRADED =
-            " while a member runs " + LogFormat.OLDEST_PEER_VERSION + " or has not yet reported its version";
-
     private static final int LIST_LENGTH_MAX = 20;
     private static final String MATCH = "match";
     private static final String EXPIRE_AFTER = "expire_after";
@@ -76,14 +71,9 @@ final class EntryParser {
             LABELS,
             RUN_LABELS);
 
-    /** Whether a member reads only log format 12. */
-    private final boolean isFormat12;
+    private EntryParser() {}
 
-    EntryParser(boolean isFormat12) {
-        this.isFormat12 = isFormat12;
-    }
-
-    Rule parseRule(YamlMapping entry) {
+    static Rule parseRule(YamlMapping entry) {
         if (entry.validateKeys(RULE_KEYS)) {
             if (!entry.hasKey(MATCH)) {
                 entry.reject(MATCH, "this key is required; '{}' matches all groups");
@@ -91,11 +81,10 @@ final class EntryParser {
                 entry.reject(MATCH, "the rule sets nothing; add one of " + RULE_KEYS.subList(1, RULE_KEYS.size()));
             }
         }
-        Optional<Duration> expireAfter = entry.readScalar(EXPIRE_AFTER).flatMap(RuleValueParser::parseDurationOrNever);
         return new Rule(
                 parseSelector(entry),
-                expireAfter,
-                parseKeepPushTime(entry, expireAfter),
+                entry.readScalar(EXPIRE_AFTER).flatMap(RuleValueParser::parseDurationOrNever),
+                entry.readScalar(KEEP_PUSH_TIME).flatMap(RuleValueParser::parseDurationOrZero),
                 entry.readScalar(EXPIRE_SERIES_AFTER).flatMap(RuleValueParser::parseDurationOrNever),
                 parseSchedule(entry),
                 entry.readScalar(GRACE).flatMap(RuleValueParser::parsePositiveDuration),
@@ -125,16 +114,6 @@ final class EntryParser {
             return GroupSelector.ALL;
         }
         return entry.readScalar(MATCH).flatMap(RuleValueParser::parseSelector).orElse(GroupSelector.ALL);
-    }
-
-    /** Log format 12 stores both expiry keys, or neither. */
-    private Optional<Duration> parseKeepPushTime(YamlMapping entry, Optional<Duration> expireAfter) {
-        if (isFormat12 && entry.hasKey(KEEP_PUSH_TIME) && !entry.hasKey(EXPIRE_AFTER)) {
-            entry.reject(KEEP_PUSH_TIME, "this key needs expire_after in the same rule" + UNTIL_UPGRADED);
-        }
-        return entry.readScalar(KEEP_PUSH_TIME)
-                .flatMap(RuleValueParser::parseDurationOrZero)
-                .or(() -> expireAfter.filter(any -> isFormat12).map(Rule.Expiry::defaultKeepPushTime));
     }
 
     private static Optional<Boolean> parseEachGroup(YamlMapping entry) {
@@ -231,7 +210,7 @@ final class EntryParser {
                 : entry.readScalar(key).stream().toList();
     }
 
-    Grant parseGrant(YamlMapping entry) {
+    static Grant parseGrant(YamlMapping entry) {
         List<YamlMapping.Scalar> permissions = readScalarOrList(entry, MAY);
         if (entry.hasKey(MATCH) && RULE_KEYS.stream().filter(entry::hasKey).count() > 1 && !entry.hasKey(USER)) {
             entry.reject(MATCH, "this rule is under 'access:'; move it to the 'rules:' list");
@@ -246,12 +225,8 @@ final class EntryParser {
                 entry.reject(MAY, "expected at least one of " + RuleValueParser.lowerCaseEnumNames(Permission.class));
             }
         }
-        String user = entry.readScalar(USER).map(YamlMapping.Scalar::value).orElse("");
-        if (isFormat12 && user.equals(Grant.ANONYMOUS)) {
-            entry.reject(USER, user + " is not possible" + UNTIL_UPGRADED);
-        }
         return new Grant(
-                user,
+                entry.readScalar(USER).map(YamlMapping.Scalar::value).orElse(""),
                 parseSelector(entry),
                 permissions.stream()
                         .flatMap(text -> RuleValueParser.parseEnum(text, Permission.class).stream())

@@ -5,7 +5,6 @@ import dev.quorumgate.common.yaml.BoundedYamlParser;
 import dev.quorumgate.common.yaml.SourcePosition;
 import dev.quorumgate.common.yaml.YamlFile;
 import dev.quorumgate.common.yaml.YamlMapping;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Rule;
@@ -26,9 +25,8 @@ import java.util.stream.Stream;
 
 /** Parses and validates a rules document, which {@code docs/reference/rules.md} describes, and enforces its limits. */
 public final class RulesParser {
-    private static final Limits LIMITS = new Limits(RulesText.BYTES_MAX, 10_000, 2000, "");
-    private static final Limits LIMITS_OF_FORMAT_12 = new Limits(64 << 10, 200, 200, EntryParser.UNTIL_UPGRADED);
-
+    private static final int RULES_MAX = 10_000;
+    private static final int GRANTS_MAX = 2000;
     private static final int VALUES_MAX = 300_000;
     private static final int REPEATED_SIZE_MAX = 2 << 20;
 
@@ -43,9 +41,6 @@ public final class RulesParser {
     private static final String RULES = "rules";
     private static final String ACCESS = "access";
 
-    /** The limits of a log format, and the remark that explains them. */
-    private record Limits(int bytes, int rules, int grants, String remark) {}
-
     /** The rules or the grants of all files so far. */
     private record Entries<T>(String key, int countMax, List<T> values, List<SourceLines.Line> lines) {
         Entries(String key, int countMax) {
@@ -53,45 +48,25 @@ public final class RulesParser {
         }
     }
 
-    private final boolean isFormat12;
-    private final Limits limits;
-    private final EntryParser entryParser;
     private final BoundedYamlParser.Budget budget = new BoundedYamlParser.Budget(VALUES_MAX, REPEATED_SIZE_MAX);
-    private final Entries<Rule> rules;
-    private final Entries<Grant> grants;
+    private final Entries<Rule> rules = new Entries<>(RULES, RULES_MAX);
+    private final Entries<Grant> grants = new Entries<>(ACCESS, GRANTS_MAX);
     private final Set<String> errorLines = new LinkedHashSet<>();
     private long patternsSize;
     private boolean isTooLarge;
 
-    private RulesParser(int logFormat) {
-        this.isFormat12 = logFormat < LogFormat.LASTING_RUNS;
-        this.limits = isFormat12 ? LIMITS_OF_FORMAT_12 : LIMITS;
-        this.entryParser = new EntryParser(isFormat12);
-        this.rules = new Entries<>(RULES, limits.rules);
-        this.grants = new Entries<>(ACCESS, limits.grants);
-    }
+    private RulesParser() {}
 
-    public static Rules parse(String text) throws InvalidRulesException {
-        return parse(text, LogFormat.NEWEST);
-    }
-
-    /**
-     * Parses a document for a cluster with the given log format. Only one is parsed at a time, because the largest takes
-     * tens of megabytes meanwhile.
-     */
-    public static synchronized Rules parse(String text, int logFormat) throws InvalidRulesException {
-        return new RulesParser(logFormat).parseDocument(text);
+    /** Parses a document. Only one is parsed at a time, because the largest takes tens of megabytes meanwhile. */
+    public static synchronized Rules parse(String text) throws InvalidRulesException {
+        return new RulesParser().parseDocument(text);
     }
 
     private Rules parseDocument(String text) throws InvalidRulesException {
-        if (text.getBytes(StandardCharsets.UTF_8).length > limits.bytes) {
-            throw new InvalidRulesException("1:1: the rules have more than " + limits.bytes + " bytes" + limits.remark);
+        if (text.getBytes(StandardCharsets.UTF_8).length > RulesText.BYTES_MAX) {
+            throw new InvalidRulesException("1:1: the rules have more than " + RulesText.BYTES_MAX + " bytes");
         }
         for (RulesText.Part part : RulesText.split(text)) {
-            // Without the source lines, a missing file would go unnoticed.
-            if (isFormat12 && !part.file().isEmpty()) {
-                throw new InvalidRulesException("1:1: a directory is not possible" + limits.remark);
-            }
             if (!isTooLarge && !budget.isExceeded() && errorLines.size() < ERRORS_MAX) {
                 parseFile(part);
             }
@@ -100,11 +75,7 @@ public final class RulesParser {
             throw new InvalidRulesException(
                     errorLines.stream().limit(ERRORS_MAX).collect(Collectors.joining("\n")));
         }
-        Rules parsed = new Rules(
-                text,
-                rules.values,
-                grants.values,
-                isFormat12 ? SourceLines.UNKNOWN : new SourceLines(rules.lines, grants.lines));
+        Rules parsed = new Rules(text, rules.values, grants.values, new SourceLines(rules.lines, grants.lines));
         checkWorkOfPush(parsed);
         return parsed;
     }
@@ -118,8 +89,8 @@ public final class RulesParser {
         }
         parsed.ifPresent(root -> {
             root.validateKeys(List.of(RULES, ACCESS));
-            parseEntries(root, part, errors, rules, entryParser::parseRule, RulesParser::listSelectors);
-            parseEntries(root, part, errors, grants, entryParser::parseGrant, grant -> Stream.of(grant.selector()));
+            parseEntries(root, part, errors, rules, EntryParser::parseRule, RulesParser::listSelectors);
+            parseEntries(root, part, errors, grants, EntryParser::parseGrant, grant -> Stream.of(grant.selector()));
             if (root.hasList(ACCESS) && root.readMappings(ACCESS).isEmpty()) {
                 root.reject(
                         ACCESS, "expected at least one user; to allow everything, remove the section and pass --yes");
@@ -145,7 +116,7 @@ public final class RulesParser {
                     entries.key,
                     "expected at most " + entries.countMax + " entries"
                             + (part.file().isEmpty() ? "" : " in all files")
-                            + limits.remark + ", got " + count
+                            + ", got " + count
                             + (entries.key.equals(RULES) ? "; jobs can also send their schedules in their pings" : ""));
         }
         for (int i = 0; i < mappings.size() && !isTooLarge && errors.errors().size() < ERRORS_MAX; i++) {
@@ -174,9 +145,6 @@ public final class RulesParser {
 
     private void checkWorkOfPush(Rules parsed) throws InvalidRulesException {
         String advice = "; start each pattern with text that differs between teams, as in job=~\"etl-.*\"";
-        if (isFormat12 && parsed.programSize() > PROGRAM_SIZE_MAX) {
-            throw new InvalidRulesException("1:1: the regular expressions are too large in total" + limits.remark);
-        }
         if (boundWorkOfPush(parsed, GroupSelector::programSize) > PROGRAM_SIZE_MAX) {
             throw new InvalidRulesException(
                     "1:1: the regular expressions that may apply to one push are too large in total" + advice);

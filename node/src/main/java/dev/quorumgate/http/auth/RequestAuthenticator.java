@@ -7,7 +7,6 @@ import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
@@ -167,9 +166,7 @@ public final class RequestAuthenticator implements AutoCloseable {
     /** The handlers check the permission for each group. Reads without such a check must not open to mere senders. */
     private static boolean admitsWithoutPassword(StateView view, boolean isWrite) {
         Rules current = view.rules().document();
-        // An older member may have accepted the entry as a user's, and older entries would add the grants of '*'.
-        return view.logFormat() >= LogFormat.LASTING_RUNS
-                && current.admitsAnonymousClients()
+        return current.admitsAnonymousClients()
                 && (isWrite
                         || Permissions.of(current, Grant.UNAUTHENTICATED)
                                 .checkForAnyGroup(Permission.SCRAPE)

@@ -177,11 +177,6 @@ public final class Rules {
         return Stream.concat(rules.stream().map(Rule::selector), access.stream().map(Grant::selector));
     }
 
-    /** Returns the total number of compiled instructions in all regular expressions. */
-    public int programSize() {
-        return programSize;
-    }
-
     /** Returns the shortest TTL of any group or series, or empty if nothing expires. */
     public Optional<Duration> shortestExpiry() {
         return shortestExpiry;

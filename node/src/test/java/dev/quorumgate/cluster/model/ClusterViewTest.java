@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that operators see a status report, or the reason for its absence, for each member of the newest
@@ -107,14 +105,12 @@ class ClusterViewTest {
         assertThat(rows.get(1).getLagEntries()).as("by its own word").isEqualTo(1);
     }
 
-    /** A 0.6.0 leader reports the whole log instead of an unknown lag. */
-    @ParameterizedTest
-    @ValueSource(longs = {NodeReport.UNKNOWN_LAG, 41})
-    void ignoresLeadersLagForMemberThatHasNotRespondedInItsTerm(long lag) {
+    @Test
+    void ignoresLeadersLagForMemberThatHasNotRespondedInItsTerm() {
         ClusterView view = viewOf(
                 leader().commitIndex(40)
-                        .withFollower("n1", lag, Duration.ofSeconds(3))
-                        .withFollower("n3", lag, Duration.ofSeconds(3)),
+                        .withFollower("n1", NodeReport.UNKNOWN_LAG, Duration.ofSeconds(3))
+                        .withFollower("n3", NodeReport.UNKNOWN_LAG, Duration.ofSeconds(3)),
                 SampleReport.of("n1").commitIndex(40).appliedIndex(38));
 
         List<StatusReply.Row> rows = view.buildStatusRows(leader().build());

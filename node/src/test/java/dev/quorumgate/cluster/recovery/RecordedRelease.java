@@ -38,10 +38,10 @@ record RecordedRelease(Path directory) {
             "/group_count",
             "/push_time",
             "/last_failure/time",
-            "/last_failure/reason",
             "/last_failure/source",
             "/schedule/interval_seconds");
 
+    private static final String REASON = "/last_failure/reason";
     private static final ObjectMapper JSON = new ObjectMapper();
 
     static List<RecordedRelease> all() throws IOException {
@@ -102,6 +102,9 @@ record RecordedRelease(Path directory) {
             for (String field : STORED_FIELDS) {
                 assertThat(actual.at(field)).as("%s of %s", field, name).isEqualTo(expected.at(field));
             }
+            // Since 0.7.0, the recorded response hides the details of a rejection.
+            assertThat(actual.at(REASON).asText())
+                    .startsWith(expected.at(REASON).asText().replaceFirst("\nFor the details, .*", ""));
             // Only this job reports its runs with pings. The runs of other jobs are inferred when they are read.
             if (name.equals("cron")) {
                 assertThat(describeRuns(actual)).hasSize(2).isEqualTo(describeRuns(expected));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.storage.codec.RulesCodec;
@@ -103,38 +102,15 @@ class RulesParserTest {
                 .hasMessageContaining("too large in total");
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-            rules:  | - {match: '{}', max_groups: 1}            | 201  | at most 200 entries
-            access: | - {user: a, may: push}                    | 201  | at most 200 entries
-            rules: []  | `# 345678901234567890`                 | 4000 | more than 65536 bytes
-            `--- # file: a.yml` | rules: []                     | 1    | a directory is not possible
-            access: | - {user: (anonymous), may: push}          | 1    | (anonymous) is not possible
-            rules:  | - {match: '{}', keep_push_time: 1h}       | 1    | needs expire_after in the same rule
-            """)
-    void keepsOldLimitsWhileMemberIsOld(String head, String line, int count, String message)
-            throws InvalidRulesException {
-        String text = head + "\n" + (line + "\n").repeat(count);
-
-        assertThat(RulesParser.parse(text).text()).isEqualTo(text);
-        assertThatThrownBy(() -> RulesParser.parse(text, LogFormat.CORRECTED_COUNTS))
-                .hasMessageContaining(message + " while a member runs 0.6.0");
-    }
-
     @Test
     void keepPushTimeComesFromFirstRuleThatSetsIt() throws InvalidRulesException {
         String text =
                 "rules: [{match: 'job=\"a\"', expire_after: 1h}, {match: '{}', expire_after: 2h, keep_push_time: 9d}]";
         Rules rules = RulesParser.parse(text);
-        Rules ofFormat12 = RulesParser.parse(text, LogFormat.CORRECTED_COUNTS);
 
         assertThat(rules.expiryOf(GroupingKey.ofJob("a")))
                 .contains(new Rule.Expiry(Duration.ofHours(1), Duration.ofDays(9)));
         assertThat(RulesCodec.decode(RulesCodec.encode(rules))).isEqualTo(rules);
-        // A member of the previous release must decide the same, and so must get no new field.
-        assertThat(ofFormat12.expiryOf(GroupingKey.ofJob("a")))
-                .contains(new Rule.Expiry(Duration.ofHours(1), Duration.ofDays(1)));
-        assertThat(RulesCodec.encode(ofFormat12).toString()).doesNotContain("sole_", "_lines");
     }
 
     @Test

@@ -86,7 +86,7 @@ class CumulativePointsTest {
     @Test
     void resetCountsAcrossUpgrade() {
         ExportingJob upgraded = new ExportingJob();
-        upgraded.node.replica.useFormat(LogFormat.OLDEST_WRITTEN);
+        upgraded.node.replica.useFormat(LogFormat.CORRECTED_COUNTS);
         upgraded.export("id=p", start, start + 2 * MINUTE, counter("rows", CUMULATIVE, 1000));
         upgraded.node.replica.useFormat(LogFormat.NEWEST);
 

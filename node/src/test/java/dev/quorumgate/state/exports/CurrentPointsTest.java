@@ -266,7 +266,7 @@ class CurrentPointsTest {
     @Test
     void sumOfOlderFormatDropsEndedProcessAfterUpgrade() {
         ExportingJob upgraded = new ExportingJob();
-        upgraded.node.replica.useFormat(LogFormat.OLDEST_WRITTEN);
+        upgraded.node.replica.useFormat(LogFormat.CORRECTED_COUNTS);
         upgraded.setRule("aggregate: true, gauges: sum");
         upgraded.export("id=a", 0, upgraded.advanceClock(1), gauge("busy", 8));
         upgraded.export("id=b", 0, upgraded.advanceClock(200), gauge("busy", 3));
