@@ -396,6 +396,19 @@ tests:
         eval_time: 80m
         exp_samples:
           - {labels: 'ALERTS{alertname="QuorumgateSendersFull", alertstate="firing", severity="critical", job="quorumgate-nodes"}', value: 1}
+  - name: idempotency keys last less than ten minutes
+    interval: 1m
+    input_series:
+      - {series: 'quorumgate_build_info{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_raft_has_leader{job="quorumgate-nodes", instance="n1"}', values: '1x100'}
+      - {series: 'quorumgate_idempotency_window_seconds{job="quorumgate-nodes", instance="n1"}', values: '86400x14 600x14 23+60x9 623x60'}
+    promql_expr_test:
+      - {expr: ALERTS, eval_time: 29m, exp_samples: []}
+      - expr: ALERTS{alertstate="firing"}
+        eval_time: 35m
+        exp_samples:
+          - {labels: 'ALERTS{alertname="QuorumgateRetryWindowShort", alertstate="firing", severity="warning", job="quorumgate-nodes"}', value: 1}
+      - {expr: ALERTS, eval_time: 45m, exp_samples: []}
   - name: a node has raised the alarm diverged
     interval: 1m
     input_series:

@@ -164,8 +164,8 @@ groups:
         expr: max by (job) (quorumgate_alarm{kind="senders_full"}) == 1
         labels: {severity: critical}
         annotations:
-          summary: Quorumgate has no memory for more OTLP processes.
-          description: Exports of new processes return 503, and those that exit before a retry succeeds lose their metrics. Running processes, deltas and pushes are unaffected.
+          summary: Quorumgate has no memory for more OTLP processes or series of its largest jobs.
+          description: Exports of their new processes and series return 503, and processes that exit before a retry succeeds lose those metrics. Small jobs, deltas and pushes are unaffected.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateSendersFull.md'
       - alert: QuorumgateDiverged
         expr: max by (job, member) (quorumgate_alarm{kind="diverged"}) == 1
@@ -260,6 +260,14 @@ groups:
           summary: Quorumgate is rejecting pushes with a missing or wrong password.
           description: "{{ $value | printf \"%.0f\" }} pushes or pings returned 401 in the last hour, and are lost. 'quorumgate job refused' shows their jobs and addresses."
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateSenderLockedOut.md'
+      - alert: QuorumgateRetryWindowShort
+        expr: min by (job) (quorumgate_idempotency_window_seconds) < 600
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: Quorumgate recognizes the retries of its busiest job for only {{ $value | humanizeDuration }}.
+          description: A push of that job that is retried later is added to its totals twice.
+          runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateRetryWindowShort.md'
       - alert: QuorumgateLimitReached
         # A limit of 0 is always full. The second line is for pushes that do not fit although some room is left.
         expr: |

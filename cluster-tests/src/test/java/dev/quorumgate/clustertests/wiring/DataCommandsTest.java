@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.recovery.BackupFile;
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -118,6 +119,43 @@ class DataCommandsTest {
         cli.runChecked("import", Fixtures.BACKUP, "--job=base");
 
         assertThat(scrape(node)).contains(Fixtures.BACKUP_SAMPLE);
+    }
+
+    @Test
+    void importedTotalsOfAnotherClusterStayRight(TestRun run) throws Exception {
+        String rules = "rules: [{match: 'job=\"orders\"', aggregate: true}]";
+        Path backup = run.directory("backups").resolve("totals.qgb");
+        ClusterNode lost = run.cluster().startSingle("lost");
+        InProcessCli.of(lost).applyRules(run, rules);
+        push(lost, "/job/orders", "# TYPE orders_total counter\norders_total 100\n");
+        exportCumulative(lost, "shop", 80);
+        exportCumulative(lost, "early", 80);
+        InProcessCli.of(lost).runChecked("backup", "save", backup);
+        long savedSecond = Instant.now().getEpochSecond();
+        Await.until("a job's first run is after the backup", () -> Instant.now().getEpochSecond() > savedSecond);
+        ClusterNode target = run.cluster().startSingle("target");
+        exportCumulative(target, "early", 90);
+
+        Cli.Result first = InProcessCli.of(target).run("import", backup, "-o", "json");
+        InProcessCli.of(target).applyRules(run, rules);
+        InProcessCli.of(target).runChecked("import", backup, "--job=orders");
+        push(target, "/job/orders", "# TYPE orders_total counter\norders_total 5\n");
+        exportCumulative(target, "shop", 90);
+
+        assertThat(first.out()).contains("no rule of this cluster aggregates it", "would be counted twice");
+        assertThat(scrape(target))
+                .contains("orders_total{instance=\"\",job=\"orders\"} 105\n")
+                .contains("rows_total{instance=\"\",job=\"shop\"} 90\n")
+                .contains("rows_total{instance=\"\",job=\"early\"} 90\n");
+    }
+
+    private static void exportCumulative(ClusterNode node, String job, int value) throws Exception {
+        Nodes.requireOk(node.gateway()
+                .post("/v1/metrics", "application/json", """
+                {"resourceMetrics": [{
+                  "resource": {"attributes": [{"key": "service.name", "value": {"stringValue": "%s"}}]},
+                  "scopeMetrics": [{"metrics": [{"name": "rows", "sum": {"aggregationTemporality": 2, "isMonotonic": true,
+                    "dataPoints": [{"asInt": %d, "startTimeUnixNano": 1001, "timeUnixNano": %d000001}]}}]}]}]}""".formatted(job, value, System.currentTimeMillis())));
     }
 
     @Test

@@ -70,7 +70,7 @@ class MonitorsTest {
         });
 
         awaitAlarm(node, Alarm.Kind.SENDERS_FULL);
-        assertThat(export(node, admitted.get()).text()).contains("no memory to track another process");
+        assertThat(export(node, admitted.get()).text()).contains("more than its share of the memory");
         assertThat(node.gateway().scrapePushed().text()).contains("shard=\"0\"} " + (admitted.get() - 1) + "\n");
     }
 

@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.recovery;
 
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.senders.Sender;
 import dev.quorumgate.state.view.ExpiryClock;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
@@ -91,6 +92,16 @@ public final class BackupFile {
      * some groups have been delivered.
      */
     public static NonGroupContent readGroups(Path file, Consumer<Group> consumer) throws IOException {
+        return read(file, consumer, sender -> {});
+    }
+
+    /** Streams a backup's OTLP senders to a consumer, like {@link #readGroups}. */
+    public static void readSenders(Path file, Consumer<Sender> consumer) throws IOException {
+        read(file, group -> {}, consumer);
+    }
+
+    private static NonGroupContent read(Path file, Consumer<Group> consumer, Consumer<Sender> senders)
+            throws IOException {
         try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
             BackupManifest manifest = reader.manifest();
             long[] groupCount = {0};
@@ -98,7 +109,8 @@ public final class BackupFile {
                     "the store in '" + file + "'",
                     manifest.clusterId(),
                     new Cursor(reader),
-                    consumer.andThen(group -> groupCount[0]++));
+                    consumer.andThen(group -> groupCount[0]++),
+                    senders);
             requireEqual("number of groups", manifest.groups(), groupCount[0]);
             return new NonGroupContent(manifest, rest);
         }

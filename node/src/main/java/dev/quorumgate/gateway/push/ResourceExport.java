@@ -130,8 +130,7 @@ final class ResourceExport {
         }
         if (outcome instanceof Outcome.SendersFull) {
             throw new RequestException(
-                    RefusalReason.UNAVAILABLE,
-                    "not stored, because the cluster has no memory to track another process; send it again later, send deltas, or give the nodes more memory");
+                    RefusalReason.UNAVAILABLE, "send the export again later, because " + Outcome.SendersFull.REASON);
         }
         if (outcome instanceof Outcome.Exported exported) {
             return toRefusedResult(

@@ -7,6 +7,7 @@ import dev.quorumgate.state.view.StateView;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Exposes the number of expired groups and series, and the time window for idempotency keys. */
@@ -25,13 +26,15 @@ public final class RuleMetrics {
                 .register(registry);
         GaugeWithCallback.builder()
                 .name("quorumgate_idempotency_window_seconds")
-                .help("Time for which a retry with an Idempotency-Key is recognized.")
+                .help("Time for which the busiest job's retries with an Idempotency-Key are recognized.")
                 .callback(callback -> {
                     StateView view = latestView.get();
+                    // The window also grows while nothing is pushed.
+                    long nowNanos = Math.max(
+                            view.position().timeNanos(), TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
                     callback.call((double) view.history()
                             .idempotencyKeys()
-                            .deduplicationWindow(
-                                    view.position().timeNanos(), quota.get().keys())
+                            .deduplicationWindow(nowNanos, quota.get().keys())
                             .toSeconds());
                 })
                 .register(registry);

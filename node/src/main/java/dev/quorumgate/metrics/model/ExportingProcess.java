@@ -12,6 +12,7 @@ import java.util.Set;
  * @param attributeHashes one sorted entry per resource attribute, with 16 bits of the key's hash and 16 bits of the
  *     value's hash
  * @param nameHash the hash of the instance ID and process ID, or 0 if both are absent
+ * @param stableId the hash of an instance ID that is not random, and so may outlast a restart, or else 0
  * @param host the {@code host.name} attribute, which may be empty
  * @param parentPidHash the attribute entry that the parent process has for its process ID, or 0 if the export names no
  *     parent
@@ -25,6 +26,7 @@ public record ExportingProcess(
         long resourceHash,
         List<Integer> attributeHashes,
         long nameHash,
+        long stableId,
         String host,
         int parentPidHash,
         long contentHash,
@@ -79,6 +81,11 @@ public record ExportingProcess(
         return traits.contains(trait);
     }
 
+    /** Returns whether the instance ID is random, so that no other process has it. */
+    public boolean hasRandomId() {
+        return has(Trait.CERTAIN) && has(Trait.UNIQUE) && stableId == 0;
+    }
+
     public StreamIds streamIdsOf(DataPointKey pointKey) {
         return StreamIds.of(resourceHash, has(Trait.NAMED), pointKey);
     }
@@ -99,6 +106,7 @@ public record ExportingProcess(
                 resourceHash,
                 attributeHashes,
                 nameHash,
+                stableId,
                 host,
                 parentPidHash,
                 contentHash,

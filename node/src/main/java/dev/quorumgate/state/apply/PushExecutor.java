@@ -9,6 +9,7 @@ import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.senders.JobShares;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.IdempotencyKeys;
 import dev.quorumgate.state.view.Refusal;
@@ -85,10 +86,13 @@ final class PushExecutor {
                 entry.runRecorder().recordPush(pushes.get(i), writer.changedKeyAt(i));
             }
         }
-        if (id.isPresent() && writer.hasAggregated()) {
+        if (id.isPresent() && writer.aggregatedJob().isPresent()) {
+            int job = entry.format().sharesTablesAmongJobs()
+                    ? JobShares.idOf(writer.aggregatedJob().get())
+                    : 0;
             entry.history()
                     .recordIdempotencyKey(new IdempotencyKeys.AcceptedRequest(
-                            id.get(), IdempotencyKeys.fingerprint(pushes), firstSequence, entry.timeNanos()));
+                            id.get(), job, IdempotencyKeys.fingerprint(pushes), firstSequence, entry.timeNanos()));
         }
         return writer.hint().isEmpty() ? Outcome.ACCEPTED : new Outcome.Accepted(0, writer.hint());
     }

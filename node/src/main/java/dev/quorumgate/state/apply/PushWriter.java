@@ -33,7 +33,7 @@ final class PushWriter {
     private final GroupsDelta delta;
     private final Totals totals;
     private final List<GroupingKey> changedKeys = new ArrayList<>();
-    private boolean hasAggregated;
+    private Optional<String> aggregatedJob = Optional.empty();
     private Optional<Hint> hint = Optional.empty();
 
     PushWriter(EntryContext entry) {
@@ -50,8 +50,9 @@ final class PushWriter {
         return delta.resolveKey(changedKeys.get(position));
     }
 
-    boolean hasAggregated() {
-        return hasAggregated;
+    /** Returns the job of the first push that was added to totals. */
+    Optional<String> aggregatedJob() {
+        return aggregatedJob;
     }
 
     /** Returns the first client hint that any of the written pushes produced. */
@@ -95,7 +96,7 @@ final class PushWriter {
     private @Nullable Refusal write(Command.Push push, Optional<Aggregation> aggregation, long sequence)
             throws NotAddableException {
         if (aggregation.isPresent()) {
-            hasAggregated = true;
+            aggregatedJob = aggregatedJob.or(() -> Optional.of(push.key().job()));
             return entry.format().aggregatesPerSeries()
                     ? aggregate(push, aggregation.get(), sequence)
                     : aggregateInFormat6(push, aggregation.get(), sequence);

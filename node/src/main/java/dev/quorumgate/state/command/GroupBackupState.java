@@ -4,6 +4,7 @@ import dev.quorumgate.state.rules.JobSettings;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 
 /**
  * The state that a backup stores for a group in addition to its pushed metrics. Times are Unix nanoseconds.
@@ -19,6 +20,7 @@ import java.util.Optional;
  * @param isTombstone true if only the group's runs remained, because it had expired or its job had deleted it
  * @param pingSettings the group's ping settings
  * @param jobSettings the job-wide ping settings that log format 8 stored
+ * @param totals what the group's totals need to stay right after the import
  */
 public record GroupBackupState(
         long savedAtNanos,
@@ -38,7 +40,23 @@ public record GroupBackupState(
         DeletionKind deletion,
         Optional<SavedSettings> pingSettings,
         Optional<SavedSettings> jobSettings,
-        Optional<SavedRunIntervals> runIntervals) {
+        Optional<SavedRunIntervals> runIntervals,
+        TotalsContext totals) {
+    /**
+     * What a backup knows about totals besides their values. It has no effect before log format 14.
+     *
+     * @param needsRule true if a rule of the backup aggregated the group's pushes
+     * @param overlaps true if this cluster has counted a process of the job in full, which the backup includes too
+     * @param senders the last values of some of the job's OTLP processes. A request with senders imports nothing else
+     */
+    public record TotalsContext(boolean needsRule, boolean overlaps, List<SavedSender> senders) {
+        public static final TotalsContext NONE = new TotalsContext(false, false, List.of());
+    }
+
+    /** The backup form of a {@code Sender}. The importing cluster determines its job and its interval. */
+    public record SavedSender(
+            long id, long startNanos, long seenNanos, boolean mayHaveBeenEvicted, SortedMap<Long, byte[]> values) {}
+
     /** The backup form of a {@code Run}, with its kind as a numeric code. */
     public record SavedRun(
             int kind,

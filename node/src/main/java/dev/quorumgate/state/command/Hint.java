@@ -80,7 +80,9 @@ public sealed interface Hint {
         /** Summed gauges were left unchanged, because it is unknown whether they include the backup's values. */
         GAUGES_KEPT,
         /** The trash has a newer version of the group than the backup. */
-        NEWER_IN_TRASH
+        NEWER_IN_TRASH,
+        /** This cluster has counted an OTLP process in full, whose earlier counts are in the backup too. */
+        SENDERS_OVERLAP
     }
 
     /** An import did not change a group, because a local push is more recent. */

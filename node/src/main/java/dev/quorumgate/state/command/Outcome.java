@@ -117,8 +117,14 @@ public sealed interface Outcome {
     /** The command had no effect, because it was based on rules that are no longer current. */
     record RulesOutdated() implements Outcome {}
 
-    /** An export had no effect, because its process is new, and processes that keep exporting fill the sender table. */
-    record SendersFull() implements Outcome {}
+    /**
+     * An export must be retried, because its job has no room in the sender table for a new process, or for a metric
+     * that has grown. The other metrics of a known process were stored.
+     */
+    record SendersFull() implements Outcome {
+        public static final String REASON = "the job uses more than its share of the memory for OTLP senders, which is"
+                + " nearly full; send fewer series or deltas, or give the nodes more memory";
+    }
 
     /**
      * A deletion or restore of series that spans several log entries was rejected after some entries had taken effect.

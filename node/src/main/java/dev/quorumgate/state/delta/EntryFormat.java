@@ -464,6 +464,38 @@ public final class EntryFormat {
         return number < LogFormat.LASTING_RUNS;
     }
 
+    /**
+     * Returns whether senders and idempotency keys are attributed to their jobs, so that a full table affects the
+     * largest jobs. In older entries, it rejects all new processes, lets known ones grow, and evicts the oldest key.
+     */
+    public boolean sharesTablesAmongJobs() {
+        return number >= LogFormat.FAIR_SHARES;
+    }
+
+    /**
+     * Returns whether a process with a reusable identity replaces its predecessor in an up-down counter at once, and
+     * counts beside a concurrent one. Older entries do only one or the other, depending on the kind of identity.
+     */
+    public boolean tracksWriterRestarts() {
+        return number >= LogFormat.FAIR_SHARES;
+    }
+
+    /**
+     * Returns whether a timestamp from a fast clock is corrected before it is compared with one from a correct clock.
+     * In older entries, it hides the values of the next five minutes.
+     */
+    public boolean correctsFastClocks() {
+        return number >= LogFormat.FAIR_SHARES;
+    }
+
+    /**
+     * Returns whether an import from a backup brings the last values of OTLP processes, and rejects totals that would
+     * become wrong. Older entries import only the totals.
+     */
+    public boolean protectsImportedTotals() {
+        return number >= LogFormat.FAIR_SHARES;
+    }
+
     /** Returns the value of {@link StateView#storedFormat} after the entry is applied. */
     public int storedFormat() {
         return number >= LogFormat.FITTING_KEYS ? number : 0;

@@ -89,10 +89,11 @@ public final class HistoryDelta {
         while (history.idempotencyKeys().needsEviction(timeNanos, quota.keys())
                 && !work.hasUsedUnits(2 * EVICTION_STEPS_MAX)) {
             work.spend(KEY_STEPS, 0);
-            history = history.with(history.idempotencyKeys().withoutOldest());
+            history = history.with(evictOneKey(history.idempotencyKeys()));
         }
         long senderBytesMax = format.remembersEachWriter() ? quota.senderBytesMax() : quota.senderBytes();
-        while (history.senders().bytes() > senderBytesMax && !work.hasUsedUnits(3 * EVICTION_STEPS_MAX)) {
+        while ((history.senders().bytes() > senderBytesMax || canUncrowdSenders())
+                && !work.hasUsedUnits(3 * EVICTION_STEPS_MAX)) {
             work.spend(SendersDelta.estimateEvictionCost(history.senders()), 0);
             Optional<Senders> smaller = evictOneSender(history.senders(), Long.MAX_VALUE);
             if (smaller.isEmpty()) {
@@ -102,9 +103,21 @@ public final class HistoryDelta {
         }
     }
 
+    private IdempotencyKeys evictOneKey(IdempotencyKeys keys) {
+        return format.sharesTablesAmongJobs() ? keys.evictOne(timeNanos) : keys.withoutOldest();
+    }
+
+    private boolean canUncrowdSenders() {
+        return format.sharesTablesAmongJobs()
+                && quota.senderLimits(Long.MAX_VALUE, timeNanos).isCrowdedBySilent(history.senders());
+    }
+
     /** Returns the senders after the next eviction, or empty if none is due. See {@link TableQuota#senderLimits}. */
     Optional<Senders> evictOneSender(Senders senders, long flagBytes) {
         SenderLimits limits = quota.senderLimits(flagBytes, timeNanos);
+        if (format.sharesTablesAmongJobs() && limits.isCrowdedBySilent(senders)) {
+            return Optional.of(senders.withoutFirstSilent());
+        }
         if (format.remembersEachWriter()) {
             return limits.evictOne(senders);
         }
@@ -306,6 +319,12 @@ public final class HistoryDelta {
         return deletable;
     }
 
+    /** Returns the time of a job's first run in Unix nanoseconds, or 0 if it has never run. */
+    public long firstRunNanos(String job) {
+        PushHistory pushes = history.jobs().get(job);
+        return pushes == null ? 0 : TimeUnit.SECONDS.toNanos(pushes.firstPushSeconds());
+    }
+
     /** Returns the time of a job's last run in Unix nanoseconds, or 0 if it has never run. */
     public long lastRunNanos(String job) {
         PushHistory pushes = history.jobs().get(job);
@@ -378,7 +397,7 @@ public final class HistoryDelta {
     public void recordIdempotencyKey(IdempotencyKeys.AcceptedRequest use) {
         work.spendExempt(2 * KEY_STEPS, 0);
         IdempotencyKeys keys = history.idempotencyKeys().with(use);
-        history = history.with(keys.needsEviction(timeNanos, quota.keys()) ? keys.withoutOldest() : keys);
+        history = history.with(keys.needsEviction(timeNanos, quota.keys()) ? evictOneKey(keys) : keys);
     }
 
     public Senders senders() {

@@ -2,6 +2,7 @@ package dev.quorumgate.state.delta;
 
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.senders.Row;
+import dev.quorumgate.state.senders.SendTime;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ public final class SendTimes {
         long passed = Math.min(2, (nowNanos - senders.seenNanos(tableId)) / GENERATION_NANOS);
         this.generation = decode(senders.peekValue(tableId, GENERATION)) + passed;
         if (passed > 0) {
-            senders.openMetadataRow(tableId, 0).put(GENERATION, encode(generation));
+            senders.openMetadataRow(tableId, 0).expendable().put(GENERATION, encode(generation));
         }
     }
 
@@ -47,7 +48,7 @@ public final class SendTimes {
      */
     public boolean tryAdvance(long key, long timeNanos, long untilNanos) {
         long shardId = Hash64.mix(tableId, key & shardMask);
-        Row row = senders.openMetadataRow(Hash64.mix(shardId, generation), 0);
+        Row row = senders.openMetadataRow(Hash64.mix(shardId, generation), 0).expendable();
         byte[] stored = row.get(key);
         if (stored == null) {
             stored = senders.peekValue(Hash64.mix(shardId, generation - 1), key);
@@ -55,11 +56,15 @@ public final class SendTimes {
             senders.remove(Hash64.mix(shardId, generation - 3));
         }
         senders.chargeForDecoding(Long.BYTES);
-        long latestNanos = decode(stored) - nowNanos > FUTURE_NANOS_MAX ? 0 : decode(stored);
-        if (timeNanos < latestNanos) {
+        SendTime latest = stored == null || decode(stored) - nowNanos > FUTURE_NANOS_MAX
+                ? SendTime.NONE
+                : SendTime.decode(decode(stored), ByteBuffer.wrap(stored).position(Long.BYTES));
+        SendTime sent = senders.sendTimeOf(timeNanos);
+        if (latest.isAfter(sent)) {
             return false;
         }
-        row.put(key, encode(Math.max(latestNanos, untilNanos)));
+        SendTime next = sent.withNanos(Math.max(latest.nanosOnClockOf(sent), untilNanos));
+        row.put(key, next.appendCorrectionTo(ByteBuffer.wrap(encode(next.nanos()))));
         return true;
     }
 

@@ -4,8 +4,12 @@ import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.GroupBackupState;
+import dev.quorumgate.state.senders.JobShares;
 import dev.quorumgate.state.senders.Row;
+import dev.quorumgate.state.senders.SendTime;
 import dev.quorumgate.state.senders.Sender;
+import dev.quorumgate.state.senders.SenderLimits;
 import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.senders.StreamValues;
 import dev.quorumgate.state.view.EntryWorkLimiter;
@@ -28,6 +32,7 @@ public final class SendersDelta {
     private static final long SENDER_STEPS = 40;
     private static final long POINT_STEPS = 10;
     private static final int DECODED_BYTES_PER_STEP = 4;
+    private static final int JOBS_PER_STEP = 64;
     private static final long TOMBSTONE_BYTES_PER_STEP = 8 * EntryWorkLimiter.BYTES_PER_UNIT;
 
     /** The size above which a metadata row is cleared, because each export copies the row. */
@@ -41,6 +46,7 @@ public final class SendersDelta {
     private final HistoryDelta history;
     private final EntryWorkLimiter work;
     private final int partition;
+    private final int job;
     private final long timeNanos;
     private final SortedMap<Long, MutableRow> senders = new TreeMap<>();
 
@@ -51,6 +57,8 @@ public final class SendersDelta {
     private long skippedPoints;
     private long pendingSkippedPoints;
     private int inheritedInterval;
+    private boolean mayGrow = true;
+    private long importedBytes;
 
     /** Whether the first value of an unknown stream may already have been counted, before its sender was evicted. */
     public enum Eviction {
@@ -68,6 +76,7 @@ public final class SendersDelta {
         private final SortedMap<Long, byte[]> pending = new TreeMap<>();
         private boolean isUsed;
         private boolean isMetadata;
+        private boolean isExpendable;
         private int intervalMin;
 
         private MutableRow(Sender original) {
@@ -77,6 +86,12 @@ public final class SendersDelta {
         /** Protects the row from eviction as if a process exported at this interval. */
         public MutableRow expectUseEvery(int seconds) {
             intervalMin = seconds;
+            return this;
+        }
+
+        /** Lets the row grow even if its job has no room, at the price of its protection from eviction. */
+        MutableRow expendable() {
+            isExpendable = true;
             return this;
         }
 
@@ -96,6 +111,7 @@ public final class SendersDelta {
         this.history = history;
         this.work = work;
         this.partition = Senders.partitionOf(job);
+        this.job = history.format().sharesTablesAmongJobs() ? JobShares.idOf(job) : partition;
         this.timeNanos = timeNanos;
     }
 
@@ -201,9 +217,55 @@ public final class SendersDelta {
         return evictedNanos == 0 ? inheritedInterval : nextInterval(1, evictedNanos);
     }
 
-    /** Returns whether the senders that keep exporting leave no room for another. */
-    public boolean isFull(long bytesMax) {
-        return history.quota().senderLimits(bytesMax, timeNanos).isFull(history.senders());
+    /** Returns when a value of this export was sent. */
+    public SendTime sendTimeOf(long nanos) {
+        return history.format().correctsFastClocks() ? SendTime.of(nanos, timeNanos) : SendTime.uncorrected(nanos);
+    }
+
+    /**
+     * Returns how far the clock of a row's last export was ahead, if that makes this export look older. Otherwise,
+     * returns 0.
+     */
+    public long findLead(long id, long lastExportNanos, long exportNanos) {
+        Sender row = history.senders().byId().get(id);
+        return row == null
+                        || lastExportNanos <= exportNanos
+                        || !history.format().correctsFastClocks()
+                ? 0
+                : lastExportNanos
+                        - SendTime.of(lastExportNanos, row.seenNanos()).nanosOnClockOf(sendTimeOf(exportNanos));
+    }
+
+    /** Returns the room that the job has in the table, and restricts this export to it. */
+    public SenderLimits.Room claimRoom(long bytesMax) {
+        SenderLimits limits = history.quota().senderLimits(bytesMax, timeNanos);
+        if (!history.format().sharesTablesAmongJobs()) {
+            return limits.roomInFormat13(history.senders());
+        }
+        work.spendExempt(
+                EntryWorkLimiter.Kind.SENDERS, history.senders().shares().jobCount() / JOBS_PER_STEP, 0);
+        SenderLimits.Room room = limits.roomFor(history.senders(), job);
+        mayGrow = room != SenderLimits.Room.NONE;
+        return room;
+    }
+
+    /** Returns whether the pending changes enlarge a repeating sender, although its job has no room. */
+    public boolean exceedsRoom() {
+        return !mayGrow
+                && pending.values().stream().anyMatch(row -> !row.isExpendable && grows(row) && intervalOf(row) > 0);
+    }
+
+    private boolean grows(MutableRow row) {
+        Sender before = history.senders().byId().get(row.original.id());
+        return before == null
+                ? !row.pending.isEmpty()
+                : row.original.bytes() + row.original.values().growthWith(row.pending) > before.bytes();
+    }
+
+    /** Discards the pending changes, but keeps their rows from falling silent, because their process is running. */
+    public void discardAndRenew() {
+        pending.values().forEach(row -> row.isUsed |= history.senders().byId().get(row.original.id()) != null);
+        commitOrDiscard(false);
     }
 
     /**
@@ -241,7 +303,7 @@ public final class SendersDelta {
                     : existing.values();
             work.spendExempt(
                     EntryWorkLimiter.Kind.SENDERS, SENDER_STEPS + values.size() / 4, 3L * values.packedBytes().length);
-            return new MutableRow(new Sender(id, partition, startNanos, timeNanos, false, 0, values));
+            return new MutableRow(new Sender(id, job, startNanos, timeNanos, false, 0, values));
         });
         row.isMetadata = true;
         pending.put(id, row);
@@ -271,7 +333,7 @@ public final class SendersDelta {
                         ? existing
                         : new Sender(
                                 stream.sender(),
-                                partition,
+                                job,
                                 stream.startNanos(),
                                 timeNanos,
                                 history.senders().mayHaveEvicted(partition, stream, timeNanos)
@@ -304,26 +366,18 @@ public final class SendersDelta {
      */
     public void flush(long exportId, long bytesMax) {
         Senders next = history.senders();
-        long bytesBefore = next.bytes();
+        long bytesBefore = next.bytes() - importedBytes;
         for (long id : removedIds) {
             next = next.without(id);
         }
         for (MutableRow sender : senders.values()) {
             if (sender.isUsed) {
-                Sender old = sender.original;
-                next = next.with(new Sender(
-                        old.id(),
-                        old.partition(),
-                        old.startNanos(),
-                        timeNanos,
-                        old.mayHaveBeenEvicted(),
-                        intervalOf(sender),
-                        old.values().with(sender.committed)));
+                next = next.with(toSender(sender));
             }
         }
         if (exportId != 0) {
             work.spendExempt(EntryWorkLimiter.Kind.SENDERS, SENDER_STEPS, 0);
-            next = next.with(new Sender(exportId, partition, 0, timeNanos, false, 0, StreamValues.NONE));
+            next = next.with(new Sender(exportId, job, 0, timeNanos, false, 0, StreamValues.NONE));
         }
         while (next.bytes() > bytesBefore - EXTRA_FREED_BYTES) {
             long bytes = next.bytes();
@@ -335,6 +389,52 @@ public final class SendersDelta {
             work.spendExempt(EntryWorkLimiter.Kind.SENDERS, estimateEvictionCost(next), bytes - next.bytes());
         }
         history.setSenders(next);
+    }
+
+    /** Returns a row after this export. In a job without room, only a row that has not grown can stay repeating. */
+    private Sender toSender(MutableRow row) {
+        Sender old = row.original;
+        StreamValues values = old.values().with(row.committed);
+        Sender before = mayGrow ? null : history.senders().byId().get(old.id());
+        boolean fits = mayGrow
+                || (before != null
+                        && before.isRepeating()
+                        && values.packedBytes().length <= before.values().packedBytes().length);
+        return new Sender(
+                old.id(),
+                history.format().sharesTablesAmongJobs() ? job : old.job(),
+                old.startNanos(),
+                timeNanos,
+                old.mayHaveBeenEvicted(),
+                fits ? intervalOf(row) : 0,
+                values);
+    }
+
+    /**
+     * Adds a sender from a backup, unless this cluster may have seen later values of it. Call {@link #flush} afterwards.
+     *
+     * @return true if this cluster knows the sender, or has its tombstone
+     */
+    public boolean importSender(GroupBackupState.SavedSender saved) {
+        Sender row = new Sender(
+                saved.id(),
+                job,
+                saved.startNanos(),
+                Math.min(saved.seenNanos(), timeNanos),
+                saved.mayHaveBeenEvicted(),
+                0,
+                StreamValues.NONE.with(saved.values()));
+        work.spendExempt(
+                EntryWorkLimiter.Kind.SENDERS, SENDER_STEPS + row.values().size(), row.bytes());
+        Senders table = history.senders();
+        if (table.byId().get(row.id()) != null || tombstoneSeenNanos(row.id()) != 0) {
+            return true;
+        }
+        if (row.seenNanos() > table.exportWatermarkNanos(partition)) {
+            importedBytes += row.bytes();
+            history.setSenders(table.with(row));
+        }
+        return false;
     }
 
     static long estimateEvictionCost(Senders senders) {

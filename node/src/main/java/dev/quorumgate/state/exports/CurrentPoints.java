@@ -4,7 +4,6 @@ import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
 import dev.quorumgate.metrics.model.ExportingProcess;
-import dev.quorumgate.metrics.model.ExportingProcess.Trait;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
@@ -39,20 +38,6 @@ record CurrentPoints(ProcessExport.Context context) {
     /** The time after which a writer leaves a sum. Prometheus drops a process's series after the same time. */
     static final long RECENT_NANOS = Duration.ofMinutes(5).toNanos();
 
-    /** The shortest gap between periodic exports. A flush and the shutdown after it are closer together. */
-    private static final long PERIOD_NANOS_MIN = Duration.ofSeconds(1).toNanos();
-
-    private static final long PERIOD_NANOS_MAX = Duration.ofMinutes(30).toNanos();
-
-    /**
-     * The SDKs' default period. A process that is about this old at its first export probably keeps running. One
-     * that has ended is still replaced at once by a next run of the same length.
-     */
-    private static final long DEFAULT_PERIOD_NANOS = Duration.ofMinutes(1).toNanos();
-
-    private static final long FIRST_PERIOD_NANOS_MIN = Duration.ofSeconds(50).toNanos();
-    private static final long JITTER_NANOS = Duration.ofSeconds(2).toNanos();
-
     /**
      * Returns the stored family updated with the given data points. The result may have no series.
      *
@@ -75,8 +60,8 @@ record CurrentPoints(ProcessExport.Context context) {
                 && (isHostMetric || !isLevel)
                 && !context.totals().aggregation().hasGaugeMode(name)) {
             context.tables().openGaugeWrites(context.key()).put(name, GaugeWrite.UP_DOWN);
-            return writeSums(
-                    stored, latest, mode, (sum, pointKey, value) -> putRun(sum, pointKey, value, isHostMetric));
+            UpDownWriter upDown = new UpDownWriter(context, isHostMetric);
+            return writeSums(stored, upDown.selectPoints(metric, sent, latest), mode, upDown::contribute);
         }
         if (new ExportedGauges(context.entry().history().senders()).isUpDownSum(context.key(), name)) {
             context.tables()
@@ -217,47 +202,5 @@ record CurrentPoints(ProcessExport.Context context) {
         long expiresNanos = context.entry().timeNanos() + RECENT_NANOS;
         sum.put(new Contribution(
                 id, value, expiresNanos, Contribution.NEVER, Contribution.NEVER, isAlwaysSent ? 0 : owner.run()));
-    }
-
-    /**
-     * Contributes to an up-down counter. A process does not announce its end, so one that exports periodically counts as
-     * running until it misses an export. Any other counts until the next process starts.
-     */
-    private void putRun(WriterSum sum, DataPointKey pointKey, double value, boolean isHostMetric) {
-        ProcessMatch match = context.match();
-        ExportingProcess exporter = match.exporter();
-        long writer = isHostMetric
-                ? Hash64.of(exporter.host())
-                : Hash64.mix(match.process().resource(), exporter.has(Trait.UNIQUE) ? 0 : pointKey.startNanos());
-        long id = Hash64.mix(writer, pointKey.seriesHash());
-        long nowNanos = context.entry().timeNanos();
-        // A clock that is far ahead must not make all other writers look like earlier runs.
-        long skew = pointKey.timeNanos() - nowNanos > ProcessPoints.CLOCK_SKEW_NANOS_MAX
-                ? pointKey.timeNanos() - nowNanos
-                : 0;
-        long sentNanos = pointKey.timeNanos() - skew;
-        Optional<Contribution> previous = sum.find(id);
-        if (previous.filter(last -> last.sentNanos() > sentNanos).isPresent()) {
-            return;
-        }
-        long gap = match.startsRun()
-                ? 0
-                : exporter.timeNanos() - match.previousState().orElseThrow().timeNanos();
-        long patience = previous.map(last -> last.dueNanos() - last.sentNanos()).orElse(0L);
-        if (gap < PERIOD_NANOS_MIN && patience == 0 && !match.startsRun()) {
-            // A later part of a split export has the process's last timestamp.
-            gap = previous.map(last -> sentNanos - last.sentNanos())
-                    .filter(series -> series <= RECENT_NANOS)
-                    .orElse(0L);
-        }
-        if (gap >= PERIOD_NANOS_MIN) {
-            patience = Math.min(gap, PERIOD_NANOS_MAX) / 4 * 5 + JITTER_NANOS;
-        } else if (match.startsRun() && exporter.timeNanos() - exporter.startNanos() >= FIRST_PERIOD_NANOS_MIN) {
-            patience = Math.min(exporter.timeNanos() - exporter.startNanos(), DEFAULT_PERIOD_NANOS);
-        }
-        sum.putRun(
-                new Contribution(
-                        id, value, nowNanos + Math.max(RECENT_NANOS, patience), sentNanos, sentNanos + patience, 0),
-                exporter.startNanos() - skew);
     }
 }

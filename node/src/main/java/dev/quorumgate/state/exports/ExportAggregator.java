@@ -29,6 +29,9 @@ interface ExportAggregator {
     /** Records the export's run. Called only if some data points were stored. */
     void finish(boolean hasFailed);
 
+    /** Keeps a known process from being evicted as silent. Called if its job had no room for any of its data points. */
+    void renewProcess();
+
     /** Returns the warnings raised while applying the export, which the receiving node does not know about. */
     List<Warning> warnings();
 }

@@ -1,6 +1,7 @@
 package dev.quorumgate.state.exports;
 
 import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -45,6 +46,8 @@ public final class ExportExecutor {
             "their process started before one that the cluster has forgotten, so they may have counted already."
                     + " Raise --otlp.sender-memory, send deltas, or check the clock of the sender";
 
+    private static final Refusal NO_ROOM = new Refusal(Outcome.Cause.LIMIT, Outcome.SendersFull.REASON);
+
     private final EntryContext entry;
     private final Caller caller;
     private final GroupsDelta delta;
@@ -60,6 +63,7 @@ public final class ExportExecutor {
     private RefusedPoints refused = RefusedPoints.NONE;
     private Outcome.Cause cause = Outcome.Cause.INCONSISTENT;
     private boolean hasStored;
+    private long pointsWithoutRoom;
 
     private ExportExecutor(EntryContext entry, Caller caller, Command.Export export) {
         this.entry = entry;
@@ -111,6 +115,10 @@ public final class ExportExecutor {
         }
         storeOrSplit(metrics.stream().map(ExportSlice::of).toList());
         cause = refused.isEmpty() ? Outcome.Cause.LIMIT : cause;
+        // A retry of deltas would be ignored as a duplicate, and a retry would hide the loss of other points.
+        boolean mustRetry =
+                pointsWithoutRoom > 0 && export.id() == 0 && refused.isEmpty() && senders.skippedPointCount() == 0;
+        refused = refused.plus(mustRetry ? 0 : pointsWithoutRoom, NO_ROOM.reason());
         RefusedPoints lost = refused.plus(senders.skippedPointCount(), EVICTED_SENDER_MESSAGE);
         RefusedPoints failedPoints = aggregator.selectPointsThatFailJob(refused, lost);
         if (!failedPoints.isEmpty() && delta.group(key) != null) {
@@ -121,6 +129,11 @@ public final class ExportExecutor {
         }
         if (hasStored) {
             aggregator.finish(!failedPoints.isEmpty());
+        } else if (pointsWithoutRoom > 0) {
+            aggregator.renewProcess();
+        }
+        if (mustRetry) {
+            return new Outcome.SendersFull();
         }
         List<Warning> warnings = aggregator.warnings();
         return lost.isEmpty() && warnings.isEmpty()
@@ -128,8 +141,14 @@ public final class ExportExecutor {
                 : new Outcome.Exported(lost, cause, senders.skippedPointCount(), warnings);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private void storeOrSplit(List<ExportSlice> slices) {
         Refusal refusal = tryStore(slices);
+        if (refusal == NO_ROOM && slices.size() == 1) {
+            pointsWithoutRoom += slices.get(0).positions().size();
+            senders.discardAndRenew();
+            return;
+        }
         senders.commitOrDiscard(refusal == null);
         if (refusal == null) {
             hasStored = true;
@@ -201,6 +220,11 @@ public final class ExportExecutor {
             }
         } catch (NotAddableException e) {
             return Refusal.from(e);
+        }
+        // No later export would make up for rejected deltas.
+        if (slices.stream().anyMatch(slice -> slice.metric().temporality() != Temporality.DELTA)
+                && senders.exceedsRoom()) {
+            return NO_ROOM;
         }
         Command.Push push = export.asPush(
                 key, written.values().stream().map(GroupFamily::family).toList());

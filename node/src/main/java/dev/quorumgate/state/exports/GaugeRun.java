@@ -51,6 +51,11 @@ record GaugeRun(
                 exporter.keys().byTime() != 0);
     }
 
+    GaugeRun earlierBy(long nanos) {
+        return new GaugeRun(
+                startNanos - nanos, lastNanos - nanos, previousNanos - nanos, owner, isCumulative, isIdentifiedByTime);
+    }
+
     /** Returns this run updated with another export from its resource, or a new run if the export starts one. */
     GaugeRun withExport(ProcessMatch match, boolean hasGauges) {
         ExportingProcess exporter = match.exporter();

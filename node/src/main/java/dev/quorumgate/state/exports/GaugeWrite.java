@@ -1,5 +1,6 @@
 package dev.quorumgate.state.exports;
 
+import dev.quorumgate.state.senders.SendTime;
 import java.nio.ByteBuffer;
 
 /**
@@ -7,9 +8,9 @@ import java.nio.ByteBuffer;
  * were, sums.
  *
  * @param run the {@link KnownProcess#runSequence}, or {@link GaugeRun#startNanos} in the {@code last_run} mode
- * @param timeNanos the export's timestamp, which all its chunks share
+ * @param time the export's timestamp, which all its chunks share
  */
-record GaugeWrite(long run, long timeNanos) {
+record GaugeWrite(long run, SendTime time) {
     /** Marks a gauge that is a total of deltas. No run has the ID 0. */
     static final GaugeWrite ADDED = new GaugeWrite(0, 0);
 
@@ -19,15 +20,17 @@ record GaugeWrite(long run, long timeNanos) {
     /** Marks a gauge that is the sum of up-down counters. */
     static final GaugeWrite UP_DOWN = new GaugeWrite(0, 2);
 
+    GaugeWrite(long run, long timeNanos) {
+        this(run, SendTime.uncorrected(timeNanos));
+    }
+
     static GaugeWrite decode(byte[] encoded) {
         ByteBuffer in = ByteBuffer.wrap(encoded);
-        return new GaugeWrite(in.getLong(), in.getLong());
+        return new GaugeWrite(in.getLong(), SendTime.decode(in.getLong(), in));
     }
 
     byte[] encode() {
-        return ByteBuffer.allocate(2 * Long.BYTES)
-                .putLong(run)
-                .putLong(timeNanos)
-                .array();
+        return time.appendCorrectionTo(
+                ByteBuffer.allocate(2 * Long.BYTES).putLong(run).putLong(time.nanos()));
     }
 }

@@ -12,6 +12,7 @@ import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.Increments;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.entry.EntryContext;
+import dev.quorumgate.state.senders.SendTime;
 import dev.quorumgate.state.view.EntryWorkLimiter;
 import dev.quorumgate.state.view.GroupFamily;
 import java.util.Arrays;
@@ -112,7 +113,8 @@ record GaugeWriter(
         GaugeWrite current =
                 new GaugeWrite(match.process().runSequence(), match.exporter().timeNanos());
         boolean isLate = match.isOutOfOrder()
-                && last.filter(other -> other.timeNanos() > current.timeNanos()).isPresent();
+                && last.filter(other -> other.time().nanos() > current.time().nanos())
+                        .isPresent();
         // An old export must not bring back the series that a later one has removed.
         if (stored != null && (isLate || !complete.isNew())) {
             return stored;
@@ -131,9 +133,10 @@ record GaugeWriter(
             throws NotAddableException {
         ProcessTables.Table<String, GaugeWrite> writes = tables.openGaugeWrites(key);
         GaugeWrite last = writes.get(family.name()).orElse(GaugeWrite.SET);
-        long time = match.exporter().timeNanos();
+        SendTime time = tables.sendTimeOf(match.exporter().timeNanos());
+        long lastNanos = last.time().nanosOnClockOf(time);
         boolean isFromOtherRun = last.run() != run.startNanos();
-        boolean isFromTheFuture = last.timeNanos() > entry.timeNanos() + ProcessPoints.CLOCK_SKEW_NANOS_MAX;
+        boolean isFromTheFuture = lastNanos > entry.timeNanos() + ProcessPoints.CLOCK_SKEW_NANOS_MAX;
         // A retry must not bring back the series that a later run has removed.
         if (stored != null && !isNew) {
             return stored;
@@ -141,8 +144,10 @@ record GaugeWriter(
         if (!match.exporter().has(ExportingProcess.Trait.UNIQUE) && !run.isCumulative()) {
             totals.warnings().accept(new Warning(Warning.Kind.UNKNOWN_RUN, family.name()));
         }
-        boolean replaces = isFromOtherRun && (last.timeNanos() < run.startNanos() || isFromTheFuture);
-        writes.put(family.name(), new GaugeWrite(run.startNanos(), replaces ? time : Math.max(time, last.timeNanos())));
+        boolean replaces = isFromOtherRun && (lastNanos < run.startNanos() || isFromTheFuture);
+        writes.put(
+                family.name(),
+                new GaugeWrite(run.startNanos(), replaces ? time : time.withNanos(Math.max(time.nanos(), lastNanos))));
         return writeValues(stored, family, replaces ? GaugeMode.REPLACE : GaugeMode.LAST);
     }
 

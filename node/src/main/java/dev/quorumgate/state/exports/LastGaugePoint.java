@@ -1,27 +1,25 @@
 package dev.quorumgate.state.exports;
 
-import dev.quorumgate.metrics.model.DataPointKey;
-import dev.quorumgate.metrics.model.Hash64;
+import dev.quorumgate.state.senders.SendTime;
 import java.nio.ByteBuffer;
 
-/**
- * The latest data point that a process sent for a series of a last-value metric. The time is in Unix nanoseconds on the
- * sender's clock.
- */
-record LastGaugePoint(long timeNanos, int valueHash) {
-    static LastGaugePoint of(DataPointKey pointKey, byte[] value) {
-        return new LastGaugePoint(pointKey.timeNanos(), (int) Hash64.of(value));
+/** The latest data point that a process sent for a series of a last-value metric. */
+record LastGaugePoint(SendTime time, int valueHash) {
+    /** Returns whether the other point is a retry of this one, which may have arrived at another time. */
+    boolean isRepeatedBy(LastGaugePoint other) {
+        return time.nanos() == other.time.nanos() && valueHash == other.valueHash;
     }
 
     static LastGaugePoint decode(byte[] encoded) {
         ByteBuffer in = ByteBuffer.wrap(encoded);
-        return new LastGaugePoint(in.getLong(), in.getInt());
+        long nanos = in.getLong();
+        int valueHash = in.getInt();
+        return new LastGaugePoint(SendTime.decode(nanos, in), valueHash);
     }
 
     byte[] encode() {
-        return ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
-                .putLong(timeNanos)
-                .putInt(valueHash)
-                .array();
+        return time.appendCorrectionTo(ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+                .putLong(time.nanos())
+                .putInt(valueHash));
     }
 }

@@ -53,6 +53,9 @@ final class LogFormat7ExportAggregator implements ExportAggregator {
     }
 
     @Override
+    public void renewProcess() {} // no export lacks room
+
+    @Override
     public GroupFamily add(@Nullable GroupFamily stored, ExportSlice slice) throws NotAddableException {
         return totals.add(
                 stored,

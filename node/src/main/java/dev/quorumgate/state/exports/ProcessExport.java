@@ -190,6 +190,15 @@ final class ProcessExport implements ExportAggregator {
         senders.flush(export.id(), export.senderBytesMax());
     }
 
+    @Override
+    public void renewProcess() {
+        if (!match.startsRun()) {
+            match.slots().storeProcess(tables, match);
+        }
+        senders.commitOrDiscard(true);
+        senders.flush(0, export.senderBytesMax());
+    }
+
     /**
      * Records the export's content hash, and returns whether it was seen before. Identical deltas without an ID may be
      * a retry or come from two processes, and are counted twice.

@@ -3,6 +3,7 @@ package dev.quorumgate.state.exports;
 import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.ExportingProcess.Trait;
+import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.StreamIds;
@@ -12,6 +13,7 @@ import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.senders.KnownProcess;
+import dev.quorumgate.state.senders.SendTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -195,15 +197,19 @@ final class ProcessPoints {
         for (int i = 0; point.nextMetric(); i++) {
             DataPointKey pointKey = points.keys().get(i);
             Optional<LastGaugePoint> previous = lastValues.get(pointKey);
-            LastGaugePoint next = LastGaugePoint.of(pointKey, point.value());
-            long previousNanos = previous.map(LastGaugePoint::timeNanos).orElse(0L);
-            boolean isLate = pointKey.timeNanos() < previousNanos
-                    && !(match.startsRun() && previousNanos > nowNanos + CLOCK_SKEW_NANOS_MAX);
+            LastGaugePoint next =
+                    new LastGaugePoint(tables.sendTimeOf(pointKey.timeNanos()), (int) Hash64.of(point.value()));
+            SendTime previousTime = previous.map(LastGaugePoint::time).orElse(SendTime.NONE);
+            boolean isLate = previousTime.isAfter(next.time())
+                    && !(match.startsRun() && previousTime.nanos() > nowNanos + CLOCK_SKEW_NANOS_MAX);
             if (isLate && isAnonymous) {
                 warnings.accept(
                         new Warning(Warning.Kind.AMBIGUOUS, points.family().name()));
             }
-            if (!isLate && (keepsDuplicates || match.startsRun() || !previous.equals(Optional.of(next)))) {
+            if (!isLate
+                    && (keepsDuplicates
+                            || match.startsRun()
+                            || previous.filter(next::isRepeatedBy).isEmpty())) {
                 if (previous.filter(old -> old.valueHash() == next.valueHash()).isEmpty()) {
                     progress.observeChange(points.family());
                 }

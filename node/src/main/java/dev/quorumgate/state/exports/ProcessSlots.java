@@ -44,16 +44,16 @@ record ProcessSlots(ExportingProcess exporter, boolean isContinuation, Slot byTi
             return new Slot(0, null, null);
         }
         long resourceKey = ProcessTables.keyWithResource(key, exporter);
-        KnownProcess sameResource = tables.findProcess(resourceKey);
+        KnownProcess sameResource = tables.findProcess(resourceKey, exporter);
         if (sameResource != null) {
             return new Slot(resourceKey, sameResource, null);
         }
-        KnownProcess first = tables.findProcess(key);
+        KnownProcess first = tables.findProcess(key, exporter);
         if (first == null || first.isSenderOf(exporter)) {
             return new Slot(key, first, null);
         }
         long nameKey = ProcessTables.keyWithName(key, exporter);
-        KnownProcess sameName = first.name() == exporter.nameHash() ? first : tables.findProcess(nameKey);
+        KnownProcess sameName = first.name() == exporter.nameHash() ? first : tables.findProcess(nameKey, exporter);
         return sameName == null || sameName.isSenderOf(exporter)
                 ? new Slot(nameKey, sameName, first)
                 : new Slot(resourceKey, null, first);

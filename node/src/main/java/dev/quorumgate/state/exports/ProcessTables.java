@@ -16,6 +16,7 @@ import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.senders.Contribution;
 import dev.quorumgate.state.senders.KnownProcess;
 import dev.quorumgate.state.senders.Row;
+import dev.quorumgate.state.senders.SendTime;
 import dev.quorumgate.state.senders.Sender;
 import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.senders.WriterSum;
@@ -78,11 +79,19 @@ final class ProcessTables {
         this.senders = senders;
     }
 
+    SendTime sendTimeOf(long nanos) {
+        return senders.sendTimeOf(nanos);
+    }
+
     /** Returns the process stored under a key before this export, or null if there was none. */
     @Nullable
-    KnownProcess findProcess(long key) {
+    KnownProcess findProcess(long key, ExportingProcess exporter) {
         byte[] encoded = senders.peekValue(key, VALUE);
-        return encoded == null ? null : KnownProcess.decode(encoded);
+        if (encoded == null) {
+            return null;
+        }
+        KnownProcess process = KnownProcess.decode(encoded);
+        return process.withTime(process.timeNanos() - senders.findLead(key, process.timeNanos(), exporter.timeNanos()));
     }
 
     /** Returns the fallback key for a process whose key is taken by a process with a different name. */
@@ -192,7 +201,7 @@ final class ProcessTables {
         byte[] last = senders.peekValue(Hash64.mix(process.id(), LAST_VALUES), pointKey.seriesHash());
         return last != null
                 && pointKey.startNanos() != 0
-                && pointKey.startNanos() < LastGaugePoint.decode(last).timeNanos();
+                && pointKey.startNanos() < LastGaugePoint.decode(last).time().nanos();
     }
 
     /** Opens the table of values that a process's current run has reported for each failure condition. */
@@ -212,12 +221,14 @@ final class ProcessTables {
         long sender = match.exporter().has(ExportingProcess.Trait.UNIQUE)
                 ? match.process().id()
                 : match.process().resource();
-        SendersDelta.MutableRow row =
-                senders.openMetadataRow(Hash64.mix(Hash64.mix(key.hash64(), GAUGE_RUN), sender), 0);
-        byte[] encoded = row.get(GAUGE_RUN);
-        GaugeRun run = encoded == null
-                ? GaugeRun.fromFirstExport(match)
-                : GaugeRun.decode(encoded).withExport(match, hasGauges);
+        long id = Hash64.mix(Hash64.mix(key.hash64(), GAUGE_RUN), sender);
+        SendersDelta.MutableRow row = senders.openMetadataRow(id, 0);
+        GaugeRun run = Optional.ofNullable(row.get(GAUGE_RUN))
+                .map(GaugeRun::decode)
+                .map(old -> old.earlierBy(
+                        senders.findLead(id, old.lastNanos(), match.exporter().timeNanos())))
+                .map(old -> old.withExport(match, hasGauges))
+                .orElseGet(() -> GaugeRun.fromFirstExport(match));
         row.put(GAUGE_RUN, run.encode());
         // Opening a row renews it, which protects it from eviction while the run lasts.
         senders.openMetadataRow(Hash64.mix(run.owner().run(), OWNERS), 0);

@@ -21,7 +21,7 @@ public final class ProcessTimestamps {
         }
         return new Sender(
                 row.id(),
-                row.partition(),
+                row.job(),
                 row.startNanos(),
                 mapper.applyAsLong(row.seenNanos()),
                 row.mayHaveBeenEvicted(),

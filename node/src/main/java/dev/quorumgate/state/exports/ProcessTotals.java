@@ -10,6 +10,7 @@ import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.LastValueMetrics;
+import dev.quorumgate.state.senders.SenderLimits;
 import dev.quorumgate.state.view.GroupFamily;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -63,11 +64,12 @@ final class ProcessTotals implements ProcessExport.PointAdder {
                         match.startsRun() ? match.process().evictedExportNanos() : 0);
     }
 
-    /** Rejects a new process that needs to be remembered, if the processes that keep exporting fill the table. */
+    /** Rejects a new process that needs to be remembered, if its job has no room for it. */
     @Override
     public boolean isAdmitted() {
         Command.Export export = context.export();
-        if (!context.match().startsRun() || !context.senders().isFull(export.senderBytesMax())) {
+        SenderLimits.Room room = context.senders().claimRoom(export.senderBytesMax());
+        if (room == SenderLimits.Room.ANY || !context.match().startsRun()) {
             return true;
         }
         List<StreamIds> streams = export.metrics().stream()

@@ -11,9 +11,11 @@ import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Hint.BackupEffect;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.HistoryDelta;
+import dev.quorumgate.state.delta.SendersDelta;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.Totals;
+import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.runs.PingHistory;
@@ -39,6 +41,11 @@ import java.util.stream.Stream;
  * Single-use.
  */
 public final class BackupImportExecutor {
+    private static final String MISSING_RULE_MESSAGE =
+            "the group has totals, but no rule of this cluster aggregates it,"
+                    + " so the next push would overwrite them; first apply its rule from 'backup inspect FILE --rules', or a rule"
+                    + " with 'aggregate: false'";
+
     private final EntryContext entry;
     private final Caller caller;
     private final Command.Push push;
@@ -73,6 +80,14 @@ public final class BackupImportExecutor {
                             + ", which is later than the clock of this cluster; import it after that time, or use 'backup restore'",
                     0);
         }
+        GroupBackupState.TotalsContext totals =
+                entry.format().protectsImportedTotals() ? saved.totals() : GroupBackupState.TotalsContext.NONE;
+        if (!totals.senders().isEmpty()) {
+            return importSenders(totals.senders());
+        }
+        if (totals.needsRule() && !hasAggregationSetting()) {
+            return new Outcome.Rejected(Outcome.Cause.NOT_ADDABLE, MISSING_RULE_MESSAGE, 0);
+        }
         Group group = buildGroup();
         boolean isStored = !(restoresFullState && saved.isTombstone())
                 || entry.groups().groupOrEmpty(push.key(), 0).wasPushed();
@@ -88,6 +103,9 @@ public final class BackupImportExecutor {
                             saved.savedAtNanos(),
                             saved.oldestPushNanos()),
                     caller.sequence());
+            if (totals.overlaps()) {
+                merge.forbidAddingToExports();
+            }
             Refusal refusal = merge.apply(push.checked(), push.limits());
             if (refusal != null) {
                 return refusal.toOutcome(0);
@@ -98,6 +116,32 @@ public final class BackupImportExecutor {
             effects.add(BackupEffect.RUNS);
         }
         return new Outcome.Accepted(0, Optional.of(new Hint.FromBackup(effects)));
+    }
+
+    /**
+     * Lets the job's running processes continue from their values in the backup. A cluster that already knew the job
+     * then was restored from the same data, and has counted only their increments.
+     */
+    private Outcome importSenders(List<GroupBackupState.SavedSender> savedSenders) {
+        String job = push.key().job();
+        SendersDelta senders = new SendersDelta(entry.history(), entry.workMeter(), job, entry.timeNanos());
+        boolean isKnown = false;
+        for (GroupBackupState.SavedSender sender : savedSenders) {
+            isKnown |= senders.importSender(sender);
+        }
+        senders.flush(0, Long.MAX_VALUE);
+        boolean overlaps = isKnown && entry.history().firstRunNanos(job) > saved.savedAtNanos();
+        return new Outcome.Accepted(
+                0, Optional.of(new Hint.FromBackup(overlaps ? Set.of(BackupEffect.SENDERS_OVERLAP) : Set.of())));
+    }
+
+    /** An explicit {@code aggregate: false} counts, because it states that pushes replace the totals. */
+    private boolean hasAggregationSetting() {
+        return entry.groups()
+                .rules()
+                .document()
+                .findSetting(push.key(), Rule::aggregation, entry.groups().matcher())
+                .isPresent();
     }
 
     /** Restores the group's tombstone and the job's ping settings, and returns whether either was added. */

@@ -62,6 +62,7 @@ final class GroupMerge {
     private final SortedMap<String, GroupFamily> written = new TreeMap<>(CodePointOrder.INSTANCE);
     private TrashOverlap trashOverlap = TrashOverlap.NONE;
     private long replacedSeriesCount;
+    private boolean mayAddToExports = true;
 
     GroupMerge(EntryContext entry, RestorableGroup restorable, long sequence) {
         this.entry = entry;
@@ -70,6 +71,11 @@ final class GroupMerge {
         this.restorable = restorable;
         this.savedGroup = restorable.group();
         this.sequence = sequence;
+    }
+
+    /** Rejects the merge if it would add to exported totals, which already include some of the saved counts. */
+    void forbidAddingToExports() {
+        mayAddToExports = false;
     }
 
     Set<BackupEffect> effects() {
@@ -353,6 +359,12 @@ final class GroupMerge {
             effects.add(BackupEffect.STORED);
         }
         if (result.hasAdded()) {
+            if (!mayAddToExports && current.origin().isExport()) {
+                throw new NotAddableException("\"" + saved.name()
+                        + "\" would be counted twice, because a process that was running at the time of the backup has"
+                        + " since sent its cumulative values here; to return to the backup's totals, delete the group,"
+                        + " and import it before the next export");
+            }
             effects.add(BackupEffect.ADDED);
         }
         if (result.hasKept()) {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
  * @param expiresNanos the log entry time after which the value is stale
  * @param sentNanos the value's time on the writer's clock, or {@link #NEVER} if no later run replaces the value
  * @param dueNanos the time on the writer's clock by which it exports again if it is still running
- * @param run the run whose exports renew the value, or 0 if only resending the series renews it
+ * @param run the run whose exports renew the value, or 0 if only resending the series renews it. For an
+ *     up-down counter, the process that has sent the value, or 0 if the ID already identifies it
  */
 public record Contribution(long id, double value, long expiresNanos, long sentNanos, long dueNanos, long run) {
     public static final long NEVER = Long.MAX_VALUE;

@@ -123,6 +123,11 @@ public record KnownProcess(
                 hasFewer ? attributes : export.attributeHashes());
     }
 
+    public KnownProcess withTime(long nanos) {
+        return new KnownProcess(
+                id, resource, isNamed, name, parent, evictedExportNanos, runSequence, runStartNanos, nanos, attributes);
+    }
+
     public KnownProcess withClusterTimes(LongUnaryOperator mapper) {
         return new KnownProcess(
                 id,

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
  * The last values of the cumulative OTLP streams that one process started together. Delta exports, a
  * {@link KnownProcess} and its gauge values are stored in the same form. Times are Unix nanoseconds. Immutable.
  *
- * @param partition the job's partition, from {@link Senders#partitionOf}
+ * @param job the job's {@linkplain JobShares#idOf ID}, or only its partition in a row from before log format 14
  * @param startNanos the streams' start time by the process's clock, or 0 if eviction needs no tombstone
  * @param seenNanos the timestamp of the log entry that contained the last export
  * @param mayHaveBeenEvicted true if the sender may have been evicted before, so a stream without a stored value may
@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record Sender(
         long id,
-        int partition,
+        int job,
         long startNanos,
         long seenNanos,
         boolean mayHaveBeenEvicted,
@@ -37,7 +37,16 @@ public record Sender(
 
     private static final long MISSED_EXPORTS = 3;
 
-    boolean isRepeating() {
+    public int partition() {
+        return job % Senders.PARTITIONS;
+    }
+
+    /** Returns whether the row has cumulative streams. A {@link KnownProcess} also has a start time, but the key 0. */
+    public boolean hasStreams() {
+        return startNanos != 0 && values.get(0) == null;
+    }
+
+    public boolean isRepeating() {
         return intervalSeconds > 0;
     }
 
@@ -54,7 +63,7 @@ public record Sender(
     }
 
     long hash() {
-        long hash = Hash64.mix(Hash64.mix(Hash64.mix(id, partition), startNanos), seenNanos);
+        long hash = Hash64.mix(Hash64.mix(Hash64.mix(id, job), startNanos), seenNanos);
         return Hash64.mix(
                 Hash64.mix(hash, 2L * intervalSeconds + (mayHaveBeenEvicted ? 1 : 0)), Hash64.of(values.packedBytes()));
     }

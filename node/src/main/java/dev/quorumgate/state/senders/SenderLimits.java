@@ -11,8 +11,12 @@ import java.util.Optional;
  *   <li>Up to the reserved size, all senders stay.
  *   <li>Above it, senders that have been silent for long are evicted. The others borrow free heap.
  *   <li>Above the maximum size, silent senders are evicted, and then those that have exported only once.
- *   <li>If the repeating senders alone reach the maximum size, the table {@linkplain #isFull is full}.
  * </ol>
+ *
+ * <p>Memory that repeating senders hold cannot be taken back, so no job may fill the table. Once they need seven eighths
+ * of it, only jobs within their fair share of the last eighth may add processes. Known processes may grow a little
+ * longer, because their values do so without new series. The share holds even if the maximum has fallen below what the
+ * large jobs already use.
  *
  * @param reservedBytes the size that the table may always have
  * @param bytesMax the size including borrowed heap
@@ -29,10 +33,43 @@ public record SenderLimits(long reservedBytes, long bytesMax, long nowNanos) {
      */
     private static final int SHARE_DIVISOR = 4;
 
-    /** Returns whether new senders must be rejected. */
-    public boolean isFull(Senders senders) {
+    /** The fraction of the maximum size that is kept for small jobs. */
+    private static final int HEADROOM_DIVISOR = 8;
+
+    /** What the senders of a job may do. */
+    public enum Room {
+        ANY,
+        /** Known processes may grow, but new ones are rejected. */
+        GROWTH,
+        NONE
+    }
+
+    public Room roomFor(Senders senders, int job) {
+        long freeBytes = bytesMax - senders.repeatingBytes();
+        if (freeBytes > headroomBytes()
+                || isCrowdedBySilent(senders)
+                || senders.shares().isWithinFairShare(job, headroomBytes())) {
+            return Room.ANY;
+        }
+        return freeBytes > headroomBytes() / 2 ? Room.GROWTH : Room.NONE;
+    }
+
+    /** Returns the room of every job up to log format 13, which rejects new processes only when the table is full. */
+    public Room roomInFormat13(Senders senders) {
         return senders.repeatingBytes() >= bytesMax
-                && findSilent(senders.firstToFallSilent(), 0).isEmpty();
+                        && findSilent(senders.firstToFallSilent(), 0).isEmpty()
+                ? Room.GROWTH
+                : Room.ANY;
+    }
+
+    /** Returns whether a silent sender must be evicted, because it keeps the large jobs from adding processes. */
+    public boolean isCrowdedBySilent(Senders senders) {
+        return bytesMax - senders.repeatingBytes() <= headroomBytes()
+                && findSilent(senders.firstToFallSilent(), 0).isPresent();
+    }
+
+    private long headroomBytes() {
+        return bytesMax / HEADROOM_DIVISOR;
     }
 
     /** Returns the table after the next eviction, or empty if nothing needs to be, or may be, evicted. */

@@ -42,8 +42,8 @@ public final class Senders {
     private final long hash;
 
     /** The senders that have exported more than once. */
-    private record Repeating(SortedTree<Sender, Boolean> firstSilentFirst, long bytes) {
-        static final Repeating NONE = new Repeating(SortedTree.empty(Sender.FIRST_SILENT_FIRST), 0);
+    private record Repeating(SortedTree<Sender, Boolean> firstSilentFirst, JobShares bytes) {
+        static final Repeating NONE = new Repeating(SortedTree.empty(Sender.FIRST_SILENT_FIRST), JobShares.NONE);
     }
 
     /** The senders of the jobs that hash to one partition, except repeating senders. */
@@ -170,6 +170,11 @@ public final class Senders {
     }
 
     long repeatingBytes() {
+        return repeating.bytes.total();
+    }
+
+    /** Returns the size of each job's repeating senders. */
+    public JobShares shares() {
         return repeating.bytes;
     }
 
@@ -198,6 +203,11 @@ public final class Senders {
             }
         }
         return Optional.ofNullable(largest.oldestFirst.firstKey());
+    }
+
+    /** Evicts the sender that {@link #firstToFallSilent} returns, which must exist. */
+    public Senders withoutFirstSilent() {
+        return evict(firstToFallSilent().orElseThrow(), true);
     }
 
     Senders withoutOldestTombstone() {
@@ -231,7 +241,7 @@ public final class Senders {
                     partitions,
                     new Repeating(
                             sign > 0 ? order.with(sender, true) : order.without(sender),
-                            repeating.bytes + sign * sender.bytes()),
+                            repeating.bytes.plus(sender.job(), sign * sender.bytes())),
                     tombstones,
                     bytes + sign * sender.bytes(),
                     hash + sign * sender.hash());

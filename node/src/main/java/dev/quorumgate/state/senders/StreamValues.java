@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +44,24 @@ public final class StreamValues {
     public byte @Nullable [] get(long id) {
         int position = ceilingIndex(id);
         return hasIdAt(position, id) ? valueAt(position) : null;
+    }
+
+    public SortedMap<Long, byte[]> toMap() {
+        SortedMap<Long, byte[]> values = new TreeMap<>();
+        for (int position = 0; position < size(); position++) {
+            values.put(idAt(position), valueAt(position));
+        }
+        return values;
+    }
+
+    /** Returns by how much {@link #packedBytes} would grow if the given streams' values were added or replaced. */
+    public long growthWith(SortedMap<Long, byte[]> changed) {
+        long growth = 0;
+        for (Map.Entry<Long, byte[]> entry : changed.entrySet()) {
+            byte[] old = get(entry.getKey());
+            growth += entry.getValue().length + (old == null ? INDEX_BYTES : -old.length);
+        }
+        return growth;
     }
 
     /** Returns a copy with the given streams' values added or replaced. */

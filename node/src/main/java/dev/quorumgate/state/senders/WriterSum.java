@@ -141,6 +141,11 @@ public final class WriterSum {
         }
     }
 
+    /** Returns whether a recent run has started at or after a time on the writers' clocks. */
+    public boolean precedesLatestStart(long nanos) {
+        return nanos <= latestStartNanos && nowNanos - receivedNanos <= ORDER_NANOS;
+    }
+
     /**
      * Removes outdated contributions, stores the changes, and returns the sum.
      *

@@ -7,8 +7,12 @@ import dev.quorumgate.proto.log.SavedGroup.Settings;
 import dev.quorumgate.state.command.DeletionKind;
 import dev.quorumgate.state.command.FamilyOrigin;
 import dev.quorumgate.state.command.GroupBackupState;
+import dev.quorumgate.state.command.GroupBackupState.SavedSender;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -32,7 +36,10 @@ public final class GroupBackupStateCodec {
                 .setHasExports(saved.hasExports())
                 .setRenamed(saved.isRenamed())
                 .setGone(saved.isTombstone())
-                .setDeletion(encode(saved.deletion()));
+                .setDeletion(encode(saved.deletion()))
+                .setNeedsRule(saved.totals().needsRule())
+                .setOverlaps(saved.totals().overlaps());
+        saved.totals().senders().forEach(sender -> encoded.addSenders(encode(sender)));
         saved.familyOrigins().forEach((name, origin) -> encoded.putFamilyOrigins(name, origin.code()));
         saved.pingSettings().map(GroupBackupStateCodec::encode).ifPresent(encoded::setStated);
         saved.jobSettings().map(GroupBackupStateCodec::encode).ifPresent(encoded::setSettingsOfJob);
@@ -104,7 +111,40 @@ public final class GroupBackupStateCodec {
                                 intervals.getFirstNanos(),
                                 intervals.getLastNanos(),
                                 intervals.getPauseSeconds(),
-                                intervals.getEarlierPauseSeconds())));
+                                intervals.getEarlierPauseSeconds())),
+                new GroupBackupState.TotalsContext(
+                        saved.getNeedsRule(),
+                        saved.getOverlaps(),
+                        saved.getSendersList().stream()
+                                .map(GroupBackupStateCodec::decode)
+                                .toList()));
+    }
+
+    /** Encodes a request that imports only senders. It has no group, like a tombstone without runs. */
+    public static dev.quorumgate.proto.log.SavedGroup encodeSenders(long savedAtNanos, List<SavedSender> senders) {
+        return dev.quorumgate.proto.log.SavedGroup.newBuilder()
+                .setSavedAtNanos(savedAtNanos)
+                .setGone(true)
+                .addAllSenders(
+                        senders.stream().map(GroupBackupStateCodec::encode).toList())
+                .build();
+    }
+
+    private static dev.quorumgate.proto.log.SavedGroup.Sender encode(SavedSender sender) {
+        var encoded = dev.quorumgate.proto.log.SavedGroup.Sender.newBuilder()
+                .setId(sender.id())
+                .setStartNanos(sender.startNanos())
+                .setSeenNanos(sender.seenNanos())
+                .setHasReturned(sender.mayHaveBeenEvicted());
+        sender.values().forEach((id, value) -> encoded.putValues(id, ByteString.copyFrom(value)));
+        return encoded.build();
+    }
+
+    private static SavedSender decode(dev.quorumgate.proto.log.SavedGroup.Sender saved) {
+        SortedMap<Long, byte[]> values = new TreeMap<>();
+        saved.getValuesMap().forEach((id, value) -> values.put(id, value.toByteArray()));
+        return new SavedSender(
+                saved.getId(), saved.getStartNanos(), saved.getSeenNanos(), saved.getHasReturned(), values);
     }
 
     public static Deletion encode(DeletionKind kind) {

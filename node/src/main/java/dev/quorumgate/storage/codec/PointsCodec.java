@@ -90,6 +90,7 @@ public final class PointsCodec {
                 .setResource(process.resourceHash())
                 .addAllAttributes(process.attributeHashes())
                 .setName(process.nameHash())
+                .setStableId(process.stableId())
                 .setHost(process.host())
                 .setParent(process.parentPidHash())
                 .setContent(process.contentHash())
@@ -111,6 +112,7 @@ public final class PointsCodec {
                 process.getResource(),
                 process.getAttributesList(),
                 process.getName(),
+                process.getStableId(),
                 process.getHost(),
                 process.getParent(),
                 process.getContent(),

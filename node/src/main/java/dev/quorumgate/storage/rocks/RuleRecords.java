@@ -62,6 +62,7 @@ final class RuleRecords {
 
     static byte[] encodeIdempotencyKey(IdempotencyKeys.AcceptedRequest use) {
         return KeyRecord.newBuilder()
+                .setJob(use.job())
                 .setFingerprint(use.fingerprint())
                 .setSequence(use.sequence())
                 .setTimeNanos(use.timeNanos())
@@ -73,7 +74,11 @@ final class RuleRecords {
             throws InvalidProtocolBufferException {
         KeyRecord record = KeyRecord.parseFrom(value);
         return new IdempotencyKeys.AcceptedRequest(
-                UUID.fromString(id), record.getFingerprint(), record.getSequence(), record.getTimeNanos());
+                UUID.fromString(id),
+                record.getJob(),
+                record.getFingerprint(),
+                record.getSequence(),
+                record.getTimeNanos());
     }
 
     static byte[] encodeProposer(AppliedBatches.Proposer proposer) {

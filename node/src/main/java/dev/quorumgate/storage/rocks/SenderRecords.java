@@ -15,7 +15,7 @@ final class SenderRecords {
 
     static byte[] encodeSender(Sender sender) {
         return ExporterRecord.newBuilder()
-                .setShare(sender.partition())
+                .setShare(sender.job())
                 .setStartNanos(sender.startNanos())
                 .setSeenNanos(sender.seenNanos())
                 .setHasReturned(sender.mayHaveBeenEvicted())

@@ -8,11 +8,14 @@ import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.proto.store.RulesRecord;
 import dev.quorumgate.state.apply.ViewBuilder;
 import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.senders.Sender;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.StateView;
+import dev.quorumgate.storage.codec.RulesCodec;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -99,7 +102,7 @@ public final class StoreLoader {
      * @param settingsByJob the job-wide settings stored by log format 8, by job name
      */
     public record JobMetadata(
-            String rules, List<Group> tombstones, Map<String, JobRunCounters.JobWideSettings> settingsByJob) {
+            Rules rules, List<Group> tombstones, Map<String, JobRunCounters.JobWideSettings> settingsByJob) {
         /**
          * Returns the selected group tombstones, plus an empty group for each selected job that has only its settings
          * left.
@@ -119,13 +122,18 @@ public final class StoreLoader {
     }
 
     /**
-     * Streams the stored groups to the consumer without building a state view, and returns the remaining job data.
+     * Streams the stored groups and OTLP senders to the consumers without building a state view, and returns the remaining job data.
      * Throws the same exceptions as {@link #load}, but cannot verify the state hash.
      */
     public static JobMetadata readGroups(
-            String storeName, String clusterId, RecordCursor records, Consumer<Group> consumer) throws IOException {
+            String storeName,
+            String clusterId,
+            RecordCursor records,
+            Consumer<Group> consumer,
+            Consumer<Sender> senders)
+            throws IOException {
         try {
-            return new StoreLoader(storeName, clusterId, records).readGroups(consumer);
+            return new StoreLoader(storeName, clusterId, records).readGroups(consumer, senders);
         } catch (InvalidProtocolBufferException
                 | IllegalArgumentException
                 | IllegalStateException
@@ -134,8 +142,8 @@ public final class StoreLoader {
         }
     }
 
-    private JobMetadata readGroups(Consumer<Group> consumer) throws IOException {
-        String rules = "";
+    private JobMetadata readGroups(Consumer<Group> consumer, Consumer<Sender> senders) throws IOException {
+        Rules rules = new Rules("", List.of(), List.of());
         List<Group> tombstones = new ArrayList<>();
         Map<String, JobRunCounters.JobWideSettings> settings = new TreeMap<>();
         advance();
@@ -152,7 +160,10 @@ public final class StoreLoader {
                         GroupFamilies.of(readFamilies(key).buildFamilies())));
             } else {
                 if (key[0] == StoreKeys.RULES) {
-                    rules = RulesRecord.parseFrom(records.value()).getDocument().getText();
+                    rules = RulesCodec.decode(
+                            RulesRecord.parseFrom(records.value()).getDocument());
+                } else if (key[0] == StoreKeys.EXPORTER) {
+                    senders.accept(SenderRecords.decodeSender(StoreKeys.parseName(key), records.value()));
                 } else if (key[0] == StoreKeys.GROUP_TOMBSTONE) {
                     Optional.of(readGroupTombstone())
                             .filter(group -> group.isStillExpected() || group.retainsFailures())

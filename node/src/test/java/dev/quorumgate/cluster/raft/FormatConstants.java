@@ -54,6 +54,9 @@ final class FormatConstants {
             "UniqueHashFinder",
             // Human-readable messages and their length limits.
             "ExportExecutor.EVICTED_SENDER_MESSAGE",
+            "BackupImportExecutor.MISSING_RULE_MESSAGE",
+            "ExportExecutor.NO_ROOM",
+            "Outcome.SendersFull",
             "Hint.Repeated",
             "HistogramSum.SHOWN_BOUNDS_MAX",
             "HistogramSum.START_AGAIN",

@@ -35,11 +35,7 @@ record RecordedRelease(Path directory) {
 
     /** The fields of a job that report stored data. Later releases may compute the others differently. */
     private static final List<String> STORED_FIELDS = List.of(
-            "/group_count",
-            "/push_time",
-            "/last_failure/time",
-            "/last_failure/source",
-            "/schedule/interval_seconds");
+            "/group_count", "/push_time", "/last_failure/time", "/last_failure/source", "/schedule/interval_seconds");
 
     private static final String REASON = "/last_failure/reason";
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -74,7 +74,7 @@ public final class ExportReplica implements StateReader {
         } catch (CompletionException e) {
             assertThat(e.getCause()).isInstanceOfSatisfying(RequestException.class, refusal -> {
                 assertThat(refusal.reason()).isEqualTo(RefusalReason.UNAVAILABLE);
-                assertThat(refusal.message()).contains("no memory to track another process");
+                assertThat(refusal.message()).contains("more than its share of the memory for OTLP senders");
             });
             return Optional.empty();
         }

@@ -368,7 +368,7 @@ class BackupImportTest {
 
         try (ReadOnlyStore store = ReadOnlyStore.open(snapshot, snapshot)) {
             ReadOnlyStore.Metadata metadata = store.readMetadata();
-            StoreLoader.readGroups(version, metadata.clusterId(), store.records(), groups::add);
+            StoreLoader.readGroups(version, metadata.clusterId(), store.records(), groups::add, sender -> {});
             importAll(groups, metadata.position().timeNanos());
         }
 

@@ -87,8 +87,8 @@ class ExactlyOnceTest {
     void evictsOldestIdempotencyKeyAtCapacity() {
         IdempotencyKeys keys = IdempotencyKeys.EMPTY;
         for (int i = 0; i <= IdempotencyKeys.KEYS_MAX; i++) {
-            keys = keys.with(new IdempotencyKeys.AcceptedRequest(new UUID(0, i), 0, i, i));
-            keys = keys.needsEviction(i, Long.MAX_VALUE) ? keys.withoutOldest() : keys;
+            keys = keys.with(new IdempotencyKeys.AcceptedRequest(new UUID(0, i), 0, 0, i, i));
+            keys = keys.needsEviction(i, Long.MAX_VALUE) ? keys.evictOne(i) : keys;
         }
 
         assertThat(keys.byId().firstKey()).isEqualTo(new UUID(0, 1));

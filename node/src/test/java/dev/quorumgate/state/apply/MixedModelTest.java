@@ -190,6 +190,8 @@ class MixedModelTest {
                 assertMatchesCommand(keyed.push(), outcome);
             } else if (outcome instanceof Outcome.Restored restored && restored.groups() > 0) {
                 assertNoTotalDecreased();
+            } else if (command instanceof Command.Export export && outcome instanceof Outcome.SendersFull) {
+                assertExported(export, Long.MAX_VALUE);
             } else if (!(outcome instanceof Outcome.Accepted
                             || outcome instanceof Outcome.Exported
                             || outcome instanceof Outcome.SeriesChanged)

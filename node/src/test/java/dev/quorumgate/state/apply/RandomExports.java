@@ -23,6 +23,7 @@ import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.SeriesChangeBuilder;
 import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.Trash;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
 import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
@@ -262,7 +263,7 @@ public final class RandomExports {
 
     private void deliver(SentExport sent) {
         SimulatedProcess process = sent.process;
-        Optional<ExportResult> response = node.tryExport(sent.request);
+        Optional<ExportResult> response = exportInFull(sent);
         if (response.isEmpty()) {
             assertThat(isMemoryTight).isTrue();
             return;
@@ -280,6 +281,27 @@ public final class RandomExports {
             storedJobs.add(process.job);
         }
         process.reportedCount = Math.max(process.reportedCount, sent.to);
+    }
+
+    /** Exports a request. If only some of its metrics had room, sends it again with enough memory. */
+    private Optional<ExportResult> exportInFull(SentExport sent) {
+        GroupingKey key = GroupingKey.ofJob(sent.process.job);
+        Optional<Long> lastPush = findLastPush(key);
+        Optional<ExportResult> first = node.tryExport(sent.request);
+        boolean isPartial = first.map(result -> result.refusedPoints().count() > result.evictedSenderPoints())
+                .orElseGet(() -> !findLastPush(key).equals(lastPush));
+        if (!isPartial) {
+            return first;
+        }
+        assertThat(isMemoryTight).isTrue();
+        node.lendToSenders(1 << 30);
+        ExportResult second = node.export(sent.request);
+        node.lendToSenders(0);
+        return Optional.of(second);
+    }
+
+    private Optional<Long> findLastPush(GroupingKey key) {
+        return Optional.ofNullable(node.latestView().byKey().get(key)).map(Group::pushSequence);
     }
 
     void assertTotals() {

@@ -24,7 +24,7 @@ public final class BackupInspectCommand extends CliCommand {
     protected ExitCode run() throws IOException {
         Path file = BackupResolver.resolve(path, this::printMessage);
         if (printsRules) {
-            out().print(BackupFile.readGroups(file, group -> {}).rest().rules());
+            out().print(BackupFile.readGroups(file, group -> {}).rest().rules().text());
         } else {
             printReport(BackupReport.of(file, BackupResolver.read(file, BackupFile::inspect)));
         }

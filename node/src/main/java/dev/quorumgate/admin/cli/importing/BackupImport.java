@@ -7,6 +7,7 @@ import dev.quorumgate.cluster.recovery.BackupFile;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.proto.admin.PushReply;
 import dev.quorumgate.proto.admin.PushRequest;
+import dev.quorumgate.state.command.GroupBackupState.TotalsContext;
 import dev.quorumgate.state.command.Hint.BackupEffect;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.storage.backup.CorruptBackupException;
@@ -22,21 +23,24 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** Imports the selected groups from a backup file that has already been checked for corruption. */
+/**
+ * Imports the selected groups from a backup file that has already been checked for corruption.
+ *
+ * @param exportingJobs the jobs of the selected groups that have OTLP exports
+ */
 record BackupImport(
-        Path file, BackupFile.NonGroupContent outline, Predicate<GroupingKey> selector, boolean hasOnlyDeletedGroups) {
+        Path file,
+        BackupFile.NonGroupContent outline,
+        Predicate<GroupingKey> selector,
+        boolean hasOnlyDeletedGroups,
+        Set<String> exportingJobs) {
     /**
      * The result of importing one group from a backup.
      *
      * @param refusal why the cluster rejected the group, or empty if the group was accepted
      */
     record ImportedGroup(
-            GroupingKey key,
-            int families,
-            long series,
-            boolean hasExports,
-            Set<BackupEffect> effects,
-            Optional<String> refusal) {}
+            GroupingKey key, int families, long series, Set<BackupEffect> effects, Optional<String> refusal) {}
 
     /**
      * Opens and validates a backup file. If the path is a directory, uses this cluster's newest backup that contains a
@@ -75,13 +79,19 @@ record BackupImport(
     private static Optional<BackupImport> openIfMatching(Path file, Predicate<GroupingKey> selector)
             throws IOException {
         boolean[] hasMatch = {false};
+        Set<String> exportingJobs = new HashSet<>();
         try {
-            BackupFile.NonGroupContent outline =
-                    BackupFile.readGroups(file, group -> hasMatch[0] |= selector.test(group.key()));
+            BackupFile.NonGroupContent outline = BackupFile.readGroups(file, group -> {
+                boolean isSelected = selector.test(group.key());
+                hasMatch[0] |= isSelected;
+                if (isSelected && group.hasExports()) {
+                    exportingJobs.add(group.key().job());
+                }
+            });
             List<Group> tombstones = outline.rest().selectTombstones(selector, Set.of());
             boolean hasOnlyDeleted = !hasMatch[0] && tombstones.stream().noneMatch(Group::isExpired);
             return hasMatch[0] || !tombstones.isEmpty()
-                    ? Optional.of(new BackupImport(file, outline, selector, hasOnlyDeleted))
+                    ? Optional.of(new BackupImport(file, outline, selector, hasOnlyDeleted, exportingJobs))
                     : Optional.empty();
         } catch (CorruptBackupException e) {
             throw new CliException(ExitCode.FAILED, "nothing was imported from '" + file + "': " + e.getMessage());
@@ -89,30 +99,62 @@ record BackupImport(
     }
 
     /** Sends the selected groups and group tombstones to the cluster, and reports the result for each. */
-    void run(BatchSender sender, Consumer<ImportedGroup> onResult) throws IOException {
+    void run(BatchSender sender, String clusterId, Consumer<ImportedGroup> onResult) throws IOException {
+        SenderUploader processes = new SenderUploader(sender, savedAtNanos());
+        // A cluster still knows the processes of its own backup.
+        if (!exportingJobs.isEmpty() && !outline.manifest().clusterId().equals(clusterId)) {
+            processes.upload(file, exportingJobs);
+        }
         Set<String> storedJobs = new HashSet<>();
         BackupFile.readGroups(file, group -> {
             if (selector.test(group.key())) {
                 if (outline.rest().settingsByJob().containsKey(group.key().job())) {
                     storedJobs.add(group.key().job());
                 }
-                sender.add(toRequests(group, false), replies -> onResult.accept(toResult(group, replies)));
+                importGroup(group, processes, sender, replies -> onResult.accept(toResult(group, replies)));
             }
         });
         for (Group group : outline.rest().selectTombstones(selector, storedJobs)) {
-            sender.add(toRequests(group, true), replies -> onResult.accept(toResult(group, replies)));
+            sender.add(
+                    toRequests(group, true, TotalsContext.NONE), replies -> onResult.accept(toResult(group, replies)));
         }
         sender.flush();
     }
 
-    private List<PushRequest> toRequests(Group group, boolean isTombstone) {
+    private void importGroup(
+            Group group, SenderUploader processes, BatchSender sender, Consumer<List<PushReply>> onDone) {
+        String job = group.key().job();
+        Optional<String> error = processes.findError(job).filter(any -> group.hasExports());
+        if (error.isPresent()) {
+            onDone.accept(List.of(PushReply.newBuilder().setText(error.get()).build()));
+        } else {
+            sender.add(
+                    toRequests(group, false, new TotalsContext(needsRule(group), processes.overlaps(job), List.of())),
+                    onDone);
+        }
+    }
+
+    /** Returns whether the group has totals of pushes. Exports are added up without a rule. */
+    private boolean needsRule(Group group) {
+        return outline.rest().rules().aggregationOf(group.key()).isPresent()
+                && !group.lacksOrigins()
+                && GroupSplitter.selectPushedFamilies(group).stream()
+                        .anyMatch(family -> !family.origin().isExport());
+    }
+
+    private long savedAtNanos() {
+        return outline.manifest().position().timeNanos();
+    }
+
+    private List<PushRequest> toRequests(Group group, boolean isTombstone, TotalsContext totals) {
         return GroupSplitter.toRequests(
                 group,
                 new GroupSplitter.Context(
-                        outline.manifest().position().timeNanos(),
+                        savedAtNanos(),
                         isTombstone,
                         Optional.ofNullable(
-                                outline.rest().settingsByJob().get(group.key().job()))));
+                                outline.rest().settingsByJob().get(group.key().job())),
+                        totals));
     }
 
     private static ImportedGroup toResult(Group group, List<PushReply> replies) {
@@ -127,11 +169,6 @@ record BackupImport(
                     .forEach(effects::add);
         }
         return new ImportedGroup(
-                group.key(),
-                group.families().size(),
-                group.families().seriesCount(),
-                group.hasExports(),
-                effects,
-                refusal);
+                group.key(), group.families().size(), group.families().seriesCount(), effects, refusal);
     }
 }

@@ -38,7 +38,6 @@ final class BackupImportReport {
     private long groupCount;
     private long unlistedCount;
     private long seriesCount;
-    private boolean hasExports;
 
     BackupImportReport(boolean isDryRun, boolean isTableOutput) {
         this.isDryRun = isDryRun;
@@ -51,7 +50,6 @@ final class BackupImportReport {
         group.effects().forEach(effect -> effectCounts.merge(effect, 1L, Long::sum));
         if (result == Result.STORED) {
             seriesCount += group.series();
-            hasExports |= group.hasExports();
         }
         if (resultCounts.merge(result, 1L, Long::sum) <= (isTableOutput ? TABLE_ROWS_MAX : DATA_ROWS_MAX)) {
             listedGroups.add(group);
@@ -117,7 +115,7 @@ final class BackupImportReport {
                 .addField(
                         "rules_differ",
                         "rules",
-                        formatRulesComparison(backup.outline().rest().rules(), rules));
+                        formatRulesComparison(backup.outline().rest().rules().text(), rules));
         Report.Section section = report.addSection("groups")
                 .addColumn("group")
                 .addNumberColumn("families")
@@ -141,8 +139,8 @@ final class BackupImportReport {
         }
         return Cell.of(
                         true,
-                        "not imported, and they differ from the cluster's; totals need their aggregation rule,"
-                                + " and 'backup inspect FILE --rules' prints the backup's rules")
+                        "not imported, and they differ from the cluster's;"
+                                + " 'backup inspect FILE --rules' prints the backup's rules")
                 .withStyle(CellStyle.WARNING);
     }
 
@@ -159,11 +157,6 @@ final class BackupImportReport {
             messages.add(
                     "warning: summed gauges in " + countGroups(BackupEffect.GAUGES_KEPT)
                             + " groups keep their current values, because it is unknown whether they include the backup's values");
-        }
-        if (hasExports) {
-            messages.add("OTLP senders are not imported. If this cluster was recreated,"
-                    + " a process with cumulative values that has run since before the backup is counted twice;"
-                    + " 'backup restore' avoids that");
         }
         if (!resultCounts.containsKey(Result.STORED) && !hasRefusals()) {
             messages.add(
@@ -196,6 +189,7 @@ final class BackupImportReport {
             case TOTALS_KEPT -> "totals that began before the backup stay";
             case GAUGES_KEPT -> "summed gauges stay";
             case NEWER_IN_TRASH -> "older than the deleted state";
+            case SENDERS_OVERLAP -> "processes have exported here too";
         };
     }
 

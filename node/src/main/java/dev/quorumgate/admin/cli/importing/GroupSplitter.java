@@ -30,7 +30,7 @@ import java.util.TreeMap;
  * can outgrow the push size limit. Single-use.
  */
 final class GroupSplitter {
-    private static final int CHUNK_BYTES = 256 << 10;
+    static final int CHUNK_BYTES = 256 << 10;
     private static final int CHUNK_SERIES = 2000;
 
     private final Group group;
@@ -47,7 +47,11 @@ final class GroupSplitter {
     /**
      * The backup data that applies to a group but is stored outside the group's record. See {@link GroupBackupState}.
      */
-    record Context(long savedAtNanos, boolean isTombstone, Optional<JobRunCounters.JobWideSettings> jobSettings) {}
+    record Context(
+            long savedAtNanos,
+            boolean isTombstone,
+            Optional<JobRunCounters.JobWideSettings> jobSettings,
+            GroupBackupState.TotalsContext totals) {}
 
     private GroupSplitter(Group group, Context context) {
         this.group = group;
@@ -65,7 +69,7 @@ final class GroupSplitter {
         }
     }
 
-    private static List<GroupFamily> selectPushedFamilies(Group group) {
+    static List<GroupFamily> selectPushedFamilies(Group group) {
         return group.families().toList().stream()
                 .filter(family -> !PingGauges.isPingGauge(family.name()))
                 .toList();
@@ -205,6 +209,7 @@ final class GroupSplitter {
                                 intervals.firstNanos(),
                                 intervals.lastNanos(),
                                 intervals.gapSeconds(),
-                                intervals.earlierGapSeconds())));
+                                intervals.earlierGapSeconds())),
+                context.totals());
     }
 }

@@ -146,6 +146,7 @@ final class ExportingProcessBuilder {
                         .limit(ATTRIBUTES_MAX)
                         .toList(),
                 nameHash,
+                instanceId.isEmpty() || hasRandomId ? 0 : Hash64.of(instanceId),
                 Utf16.truncate(ControlCharacters.escape(attributeValue("host.name")), HOST_LENGTH_MAX),
                 hashParentPid(),
                 deltaEnd == Long.MAX_VALUE || hasUniqueContent() ? 0 : fingerprint,

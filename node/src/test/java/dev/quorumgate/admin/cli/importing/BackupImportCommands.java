@@ -7,6 +7,7 @@ import dev.quorumgate.metrics.parse.PushBody;
 import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.GroupBackupState;
 import dev.quorumgate.state.command.PushCommands;
 import dev.quorumgate.state.command.PushLimits;
 import dev.quorumgate.state.command.PushPolicy;
@@ -32,9 +33,20 @@ public final class BackupImportCommands {
     }
 
     public static List<Command> of(Group group, long savedAtNanos, PushPolicy rules) throws Exception {
+        return of(group, savedAtNanos, rules, GroupBackupState.TotalsContext.NONE);
+    }
+
+    static List<Command> of(Group group, long savedAtNanos, PushPolicy rules, GroupBackupState.TotalsContext totals)
+            throws Exception {
+        return of(
+                GroupSplitter.toRequests(
+                        group, new GroupSplitter.Context(savedAtNanos, false, Optional.empty(), totals)),
+                rules);
+    }
+
+    static List<Command> of(List<PushRequest> requests, PushPolicy rules) throws Exception {
         List<EncodedCommand> commands = new ArrayList<>();
-        for (PushRequest request :
-                GroupSplitter.toRequests(group, new GroupSplitter.Context(savedAtNanos, false, Optional.empty()))) {
+        for (PushRequest request : requests) {
             Command command = PushCommands.buildCommand(
                     GroupingKey.of(request.getLabelsList().stream()
                             .map(label -> new Label(label.getName(), label.getValue()))
