@@ -13,10 +13,11 @@ import java.util.Optional;
  *   <li>Above the maximum size, silent senders are evicted, and then those that have exported only once.
  * </ol>
  *
- * <p>Memory that repeating senders hold cannot be taken back, so no job may fill the table. Once they need seven eighths
- * of it, only jobs within their fair share of the last eighth may add processes. Known processes may grow a little
- * longer, because their values do so without new series. The share holds even if the maximum has fallen below what the
- * large jobs already use.
+ * <p>Memory that repeating senders hold cannot be taken back, so no job may fill the table. The last eighth is headroom,
+ * which a job above its fair share cannot use for new processes. Its known processes may grow into half of it, because
+ * their values do so without new series. A job below its fair share may use nearly all of it. A job that is so small
+ * that it would also fit into its share of the headroom alone is never rejected, even if the maximum has fallen below
+ * what the large jobs already use.
  *
  * @param reservedBytes the size that the table may always have
  * @param bytesMax the size including borrowed heap
@@ -33,7 +34,7 @@ public record SenderLimits(long reservedBytes, long bytesMax, long nowNanos) {
      */
     private static final int SHARE_DIVISOR = 4;
 
-    /** The fraction of the maximum size that is kept for small jobs. */
+    /** The fraction of the maximum size that is kept for jobs below their fair share. */
     private static final int HEADROOM_DIVISOR = 8;
 
     /** What the senders of a job may do. */
@@ -46,9 +47,11 @@ public record SenderLimits(long reservedBytes, long bytesMax, long nowNanos) {
 
     public Room roomFor(Senders senders, int job) {
         long freeBytes = bytesMax - senders.repeatingBytes();
+        JobShares shares = senders.shares();
         if (freeBytes > headroomBytes()
                 || isCrowdedBySilent(senders)
-                || senders.shares().isWithinFairShare(job, headroomBytes())) {
+                || shares.isWithinFairShare(
+                        job, freeBytes > headroomBytes() / 4 ? bytesMax - headroomBytes() : headroomBytes())) {
             return Room.ANY;
         }
         return freeBytes > headroomBytes() / 2 ? Room.GROWTH : Room.NONE;

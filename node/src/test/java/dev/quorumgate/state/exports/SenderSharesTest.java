@@ -114,6 +114,23 @@ class SenderSharesTest {
     }
 
     @Test
+    void mediumJobKeepsReplacingItsProcessesBesideOneThatGrows() {
+        Metric.Builder[] metrics = createMetrics("counters", 100, 1);
+        int rejected = 0;
+        for (int round = 0; round < 30; round++) {
+            now = etl.advanceClock(60);
+            for (int worker = 0; worker < 3 * round; worker++) {
+                rejected += tryExport("etl", worker, metrics).isEmpty() ? 1 : 0;
+            }
+            for (int process = round / 3; process < round / 3 + 10; process++) {
+                assertThat(tryExport("service", process, metrics)).isPresent();
+            }
+        }
+
+        assertThat(rejected).isPositive();
+    }
+
+    @Test
     void smallJobKeepsItsShareWhenGroupsTakeTheMemory() {
         growUntilRejected();
         etl.node.lendToSenders(BYTES_MAX / 2);
