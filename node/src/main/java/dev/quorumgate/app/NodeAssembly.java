@@ -252,11 +252,11 @@ final class NodeAssembly implements Closeable {
         BootstrapHandshake handshake = new BootstrapHandshake(nodeIdentity, storage.needsBackup());
         ClusterBootstrap bootstrap =
                 new ClusterBootstrap(config.cluster(), nodeIdentity, client, handshake, build.version());
-        PortRestriction restriction = new PortRestriction(webConfig);
+        PortRestriction restriction = new PortRestriction(config.cluster(), webConfig, rulesFile, this::notReadyReason);
         RaftNode node = components.register(
                 "replication",
                 createRaftNode(bootstrap, client, tls.map(NodeTls::memberTls), new LocalCallers(restriction)));
-        restriction.setState(node::latestView);
+        restriction.setNode(node);
         supervisor.setFaultListener(new ExitNotice(node, client)::send);
         supervisor.setExitCleanup(node::closeStore);
 

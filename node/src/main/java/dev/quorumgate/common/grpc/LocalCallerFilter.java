@@ -7,7 +7,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
-import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthGrpc;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,15 +35,17 @@ final class LocalCallerFilter extends ServerTransportFilter implements ServerInt
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-        boolean isHealthCheck =
-                HealthGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName());
-        Optional<String> rejection = isHealthCheck
+        String service = String.valueOf(call.getMethodDescriptor().getServiceName());
+        Optional<StatusRuntimeException> error = service.equals(HealthGrpc.SERVICE_NAME)
                 ? Optional.empty()
-                : Objects.requireNonNull(call.getAttributes().get(CONNECTION)).findRejection();
-        if (rejection.isEmpty()) {
+                : Objects.requireNonNull(call.getAttributes().get(CONNECTION))
+                        .findError(!service.startsWith(ServiceAuthorizer.PEER_SERVICE_PREFIX));
+        if (error.isEmpty()) {
             return next.startCall(call, headers);
         }
-        call.close(Status.UNAUTHENTICATED.withDescription(rejection.get()), new Metadata());
+        call.close(
+                error.get().getStatus(),
+                Objects.requireNonNullElseGet(error.get().getTrailers(), Metadata::new));
         return new ServerCall.Listener<>() {};
     }
 }

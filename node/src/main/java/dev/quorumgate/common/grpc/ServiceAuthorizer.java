@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * all other services. The caller's role is determined once per connection.
  */
 final class ServiceAuthorizer {
-    private static final String PEER_SERVICE_PREFIX = "quorumgate.peer.";
+    static final String PEER_SERVICE_PREFIX = "quorumgate.peer.";
     private static final Attributes.Key<CallerRole> CALLER = Attributes.Key.create("quorumgate-caller");
 
     private final PeerTrustManager memberTrust;

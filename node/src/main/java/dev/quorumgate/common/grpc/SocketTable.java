@@ -7,7 +7,11 @@ import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -30,11 +34,14 @@ public record SocketTable(Path process) {
     private static final String ESTABLISHED = "01";
     private static final String LISTENING = "0A";
     private static final Pattern USER = Pattern.compile("(?m)^Uid:\\s+(\\d+)");
-    private static final Pattern ROW =
-            Pattern.compile(" *\\d+: (?<local>\\S+) (?<remote>\\S+) (?<state>\\S+) \\S+ \\S+ \\S+ +(?<user>\\d+) .*");
+    private static final Pattern ROW = Pattern.compile(" *\\d+: (?<local>\\S+) (?<remote>\\S+) (?<state>\\S+)"
+            + " \\S+ \\S+ \\S+ +(?<user>\\d+) +\\S+ (?<inode>\\d+) .*");
 
-    /** A socket's own address, and the user ID of its owner. */
-    public record Socket(InetSocketAddress address, long user) {}
+    /** The ID under which Linux lists every user that the reader's user namespace does not map. */
+    private static final long OVERFLOW_USER = 65534;
+
+    /** A socket's own address, the user ID of its owner, and its inode number. */
+    public record Socket(InetSocketAddress address, long user, long inode) {}
 
     /** Returns false on systems other than Linux. */
     boolean exists() {
@@ -53,23 +60,72 @@ public record SocketTable(Path process) {
     public List<Socket> readListeners() throws IOException {
         List<Socket> listeners = new ArrayList<>();
         for (Matcher row : readRows(LISTENING, " " + LISTENING + " ")) {
-            listeners.add(new Socket(parseAddress(row.group("local")), Long.parseLong(row.group("user"))));
+            listeners.add(toSocket(row));
         }
         return listeners;
     }
 
     /**
-     * Returns the owner of the client's end of a connection. Returns empty once the client has closed it, because Linux
-     * lists root as the owner of closed sockets.
+     * Returns the client's end of a connection. Returns empty once the client has closed it, because Linux lists root
+     * as the owner of closed sockets.
      */
-    Optional<Long> findClientUser(InetSocketAddress client, InetSocketAddress server) throws IOException {
+    Optional<Socket> findClient(InetSocketAddress client, InetSocketAddress server) throws IOException {
         for (Matcher row : readRows(ESTABLISHED, String.format(Locale.ROOT, ":%04X ", client.getPort()))) {
             if (parseAddress(row.group("local")).equals(client)
                     && parseAddress(row.group("remote")).equals(server)) {
-                return Optional.of(Long.parseLong(row.group("user")));
+                return Optional.of(toSocket(row));
             }
         }
         return Optional.empty();
+    }
+
+    /** Returns whether the user ID also stands for all accounts outside the process's user namespace. */
+    boolean isAmbiguous(long user) throws IOException {
+        Path map = process.resolve("uid_map"); // absent if the kernel has no user namespaces
+        return user == OVERFLOW_USER
+                && Files.exists(map)
+                && !Files.readString(map).strip().endsWith(" 4294967295");
+    }
+
+    /**
+     * Returns whether a process of the same user, in the same container, has the socket open. Linux hides the open
+     * files of all other processes, and decides that by their real accounts.
+     */
+    boolean isOpenInOwnProcess(Socket socket) throws IOException {
+        Path target = Path.of("socket:[" + socket.inode + "]");
+        try (DirectoryStream<Path> processes = Files.newDirectoryStream(process.resolve(".."), "[0-9]*")) {
+            for (Path each : processes) {
+                if (hasLinkTo(each.resolve("fd"), target)) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (DirectoryIteratorException e) {
+            throw new IOException(e);
+        }
+    }
+
+    private static boolean hasLinkTo(Path descriptors, Path target) throws IOException {
+        try (DirectoryStream<Path> links = Files.newDirectoryStream(descriptors, link -> isLinkTo(link, target))) {
+            return links.iterator().hasNext();
+        } catch (AccessDeniedException | NoSuchFileException | DirectoryIteratorException e) {
+            return false; // the process belongs to another user, or has exited
+        }
+    }
+
+    private static boolean isLinkTo(Path link, Path target) throws IOException {
+        try {
+            return Files.readSymbolicLink(link).equals(target);
+        } catch (NoSuchFileException e) {
+            return false; // closed since the directory was listed
+        }
+    }
+
+    private static Socket toSocket(Matcher row) throws UnknownHostException {
+        return new Socket(
+                parseAddress(row.group("local")),
+                Long.parseLong(row.group("user")),
+                Long.parseLong(row.group("inode")));
     }
 
     /** Parses only the rows that contain {@code text}, because a busy machine has tens of thousands. */
