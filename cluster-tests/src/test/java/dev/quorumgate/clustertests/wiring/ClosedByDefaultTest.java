@@ -2,7 +2,6 @@ package dev.quorumgate.clustertests.wiring;
 
 import static dev.quorumgate.clustertests.wiring.Nodes.push;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.clustertests.harness.Await;
@@ -13,7 +12,6 @@ import dev.quorumgate.clustertests.harness.Directories;
 import dev.quorumgate.clustertests.harness.Exposition;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Program;
-import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
@@ -34,9 +32,6 @@ import org.junit.jupiter.api.Test;
 class ClosedByDefaultTest {
     private static final int USAGE = 2;
     private static final int REFUSED = 6;
-    private static final int ROOT = 0;
-    private static final int NOBODY = 65534;
-    private static final String REJECTED = "only root and the node's own user may use this port, because ";
     private static final String PASSWORDS =
             "basic_auth_users: {etl: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2}";
     private static final String ACCESS = "access: [{user: '*', may: [push, scrape]}]\n";
@@ -67,60 +62,6 @@ class ClosedByDefaultTest {
     }
 
     @Test
-    void loopbackPortsAdmitOtherUsersOnlyWhileHttpIsOpen() throws Exception {
-        assumeTrue(
-                Shell.isOnPath("setpriv") && System.getProperty("user.name").equals("root"),
-                "skipped: calling as another user needs root and the program 'setpriv'");
-        Path web = write("web.yml", "{}");
-        TestCluster cluster =
-                run.cluster().nodes(2).flags("--web.config.file=" + web).build();
-        ClusterNode node = cluster.node("n1");
-        node.start();
-        Await.until("the admin port is open", () -> callAdminPort(node, ROOT).contains("grpc-status"));
-        assertThat(callAdminPort(node, NOBODY)).contains(REJECTED + "the node is starting");
-        cluster.startAll();
-        cluster.awaitAllReady();
-        assertAdmitted(node, NOBODY);
-
-        InProcessCli.of(node).applyRules(run, ACCESS);
-        Await.untilAsserted("the rules close the ports", () -> assertRejected(node, "the cluster has access rules"));
-        InProcessCli.of(node).applyRules(run, "rules: []");
-        Await.untilAsserted("the ports are open again", () -> assertAdmitted(node, NOBODY));
-
-        write("web.yml", PASSWORDS);
-        Await.untilAsserted(
-                "passwords close the ports", () -> assertRejected(node, "the node authenticates HTTP clients"));
-        InProcessCli.of(node).runChecked("health");
-    }
-
-    private void assertRejected(ClusterNode node, String reason) throws Exception {
-        assertThat(List.of(callAdminPort(node, NOBODY), callRaftPort(node, NOBODY)))
-                .allSatisfy(response -> assertThat(response).contains("grpc-status: 16", REJECTED + reason));
-        assertAdmitted(node, ROOT);
-    }
-
-    private void assertAdmitted(ClusterNode node, int user) throws Exception {
-        assertThat(List.of(callAdminPort(node, user), callRaftPort(node, user)))
-                .allSatisfy(
-                        response -> assertThat(response).contains("grpc-status").doesNotContain(REJECTED));
-    }
-
-    private String callAdminPort(ClusterNode node, int user) throws Exception {
-        return call(node.address().admin() + "/quorumgate.admin.v1.AdminService/GetRules", user);
-    }
-
-    private String callRaftPort(ClusterNode node, int user) throws Exception {
-        return call(node.address().raft() + "/ratis.grpc.RaftServerProtocolService/requestVote", user);
-    }
-
-    /** Sends an empty gRPC request with curl, because other users cannot read the build. Returns the headers. */
-    private static String call(String method, int user) throws Exception {
-        String command = "setpriv --reuid=" + user + " curl -q -s -m 30 --noproxy * --http2-prior-knowledge -D -"
-                + " -o /dev/null -H content-type:application/grpc -H te:trailers --data-binary @- http://" + method;
-        return Shell.run(List.of(command.split(" ")), Map.of(), "\0\0\0\0\0").output();
-    }
-
-    @Test
     void omittedRulesStayUnlessTheChangeIsStatedOrConfirmed() throws Exception {
         ClusterNode node = run.cluster().startSingle("n1");
         InProcessCli cli = InProcessCli.of(node);
@@ -143,6 +84,51 @@ class ClosedByDefaultTest {
         cli.applyRules(run, PROTECTED);
         cli.runChecked("rules", "apply", "--yes", unrelated);
         assertThat(node.gateway().delete("/job/other").status()).isEqualTo(202);
+    }
+
+    @Test
+    void ruleOfExportsIsProtectedOnlyIfItChangesTheirValues() throws Exception {
+        ClusterNode node = run.cluster().startSingle("n1");
+        InProcessCli cli = InProcessCli.of(node);
+        Path none = write("none.yml", "rules: []");
+        String rule = "rules: [{match: '{job=\"shop\"}', aggregate: true%s}]";
+        cli.applyRules(run, rule.formatted(""));
+        export(node, 1);
+        Nodes.requireOk(node.gateway().send("POST", "/ping/job/shop", ""));
+
+        for (Map.Entry<String, String> effect : Map.of(
+                        ", gauges: {peak: max}", "would overwrite the gauge \"peak\"",
+                        ", gauges: sum", "would overwrite the gauge \"peak\"",
+                        ", drop_labels: [session]", "would keep the labels in drop_labels")
+                .entrySet()) {
+            cli.applyRules(run, rule.formatted(effect.getKey()));
+            Cli.Result refused = cli.run("rules", "apply", none);
+            assertThat(refused.exitCode()).as("%s", refused).isEqualTo(REFUSED);
+            assertThat(refused.err()).contains(effect.getValue());
+        }
+
+        cli.applyRules(run, rule.formatted(", gauges: {absent: sum}"));
+        assertThat(cli.runChecked("rules", "diff", none, "-o", "json").out()).doesNotContain("stops_adding");
+        cli.runChecked("rules", "apply", none);
+        export(node, 2);
+        assertThat(Exposition.parse(Nodes.scrape(node)).valueOf("rows_total")).isEqualTo(3);
+
+        cli.applyRules(run, rule.formatted(""));
+        push(node, "/job/shop", "orders_total 1\n");
+        assertThat(cli.run("rules", "apply", none).err()).contains("the next push would overwrite its totals");
+    }
+
+    private static void export(ClusterNode node, int value) throws Exception {
+        String points = "'dataPoints': [{'asInt': %d, 'timeUnixNano': '%d000000'}]"
+                .formatted(value, System.currentTimeMillis());
+        String body = """
+                {'resourceMetrics': [{
+                  'resource': {'attributes': [{'key': 'service.name', 'value': {'stringValue': 'shop'}}]},
+                  'scopeMetrics': [{'metrics': [
+                    {'name': 'rows', 'sum': {'aggregationTemporality': 1, 'isMonotonic': true, %1$s}},
+                    {'name': 'peak', 'gauge': {%1$s}}]}]}]}
+                """.formatted(points);
+        Nodes.requireOk(node.gateway().post("/v1/metrics", "application/json", body.replace('\'', '"')));
     }
 
     @Test

@@ -3,11 +3,13 @@ package dev.quorumgate.gateway.rules;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.Aggregation;
+import dev.quorumgate.metrics.sum.GaugeMode;
 import dev.quorumgate.metrics.sum.Increment;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.SourceLines;
+import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
@@ -113,11 +115,13 @@ public record Omission(String subject, String consequence, String placement, Str
         Optional<Aggregation> after = newRules.findSetting(group.key(), Rule::aggregation, SelectorMatcher.DIRECT);
         if (after.isEmpty()) {
             String match = RulesWriter.quote(oldRules.list().get(position).selector());
-            return List.of(new Omission(
-                    "the aggregation rule for " + match,
-                    "the next push would overwrite its totals",
-                    "add as the last rule",
-                    "- {match: " + match + ", aggregate: false}"));
+            return findEffectOfRemoval(group, before.get()).stream()
+                    .map(effect -> new Omission(
+                            "the aggregation rule for " + match,
+                            effect,
+                            "add as the last rule",
+                            "- {match: " + match + ", aggregate: false}"))
+                    .toList();
         }
         List<Omission> gauges = new ArrayList<>();
         if (after.get().isEnabled() && before.get().sumsGauges() && !after.equals(before)) {
@@ -125,8 +129,8 @@ public record Omission(String subject, String consequence, String placement, Str
                 MetricFamily family = stored.family();
                 if (Increment.isSummed(family, before.get())
                         && !Increment.isSummed(family, after.get())
-                        && !statesGaugeMode(after.get(), family.name())) {
-                    String name = RulesWriter.quote(Utf16.truncate(family.name(), NAME_LENGTH_MAX));
+                        && !after.get().hasGaugeMode(family.name())) {
+                    String name = quoteName(family);
                     gauges.add(new Omission(
                             "the mode of the summed gauge " + name,
                             "the next push would overwrite its total",
@@ -138,9 +142,30 @@ public record Omission(String subject, String consequence, String placement, Str
         return gauges;
     }
 
-    private static boolean statesGaugeMode(Aggregation aggregation, String name) {
-        return aggregation.findGaugeKey(name).isPresent()
-                || aggregation.gauges().containsKey(Aggregation.OTHER_GAUGES);
+    /**
+     * Returns what would happen to a group's values without its aggregation rule, or empty if nothing would. OTLP
+     * exports are summed without a rule, so only its gauge modes and dropped labels matter to them.
+     */
+    static Optional<String> findEffectOfRemoval(Group group, Aggregation rule) {
+        List<GroupFamily> families = group.families().toList();
+        if (!group.hasExports()
+                || families.stream()
+                        .anyMatch(stored -> !stored.origin().isExport() && !PingGauges.isPingGauge(stored.name()))) {
+            return Optional.of("the next push would overwrite its totals");
+        }
+        if (!rule.droppedLabels().isEmpty()) {
+            return Optional.of("exports would keep the labels in drop_labels, and start new totals");
+        }
+        return families.stream()
+                .filter(stored -> stored.origin().isExport())
+                .map(GroupFamily::family)
+                .filter(family -> !GaugeMode.isIgnoredFor(family.type()) && rule.hasGaugeMode(family.name()))
+                .findFirst()
+                .map(gauge -> "the next export would overwrite the gauge " + quoteName(gauge) + " without its mode");
+    }
+
+    private static String quoteName(MetricFamily family) {
+        return RulesWriter.quote(Utf16.truncate(family.name(), NAME_LENGTH_MAX));
     }
 
     public String describeEffect() {

@@ -164,7 +164,7 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
             return false;
         }
         if (newAggregation.isEmpty()) {
-            return true;
+            return Omission.findEffectOfRemoval(group, oldAggregation.get()).isPresent();
         }
         for (GroupFamily stored : group.families().toList()) {
             MetricFamily family = stored.family();
