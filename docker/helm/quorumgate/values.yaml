@@ -149,6 +149,8 @@ backup:
   # A backup to bootstrap a new cluster from, including at the first installation: a file name on the backup PVC, or an absolute
   # path. Ignored if any pod already has data.
   restoreFrom: ""
+  # Takes no backups, and lets a new cluster start empty or from an older backup, despite the later ones on the PVC.
+  suspend: false
 
 # How long a terminating pod may wait until the others have quorum without it. See "Upgrades and restarts" in docs/kubernetes.md.
 terminationGracePeriodSeconds: 86400

@@ -197,7 +197,7 @@ spec:
             {{- else if $rules }}
             - {name: QUORUMGATE_RULES_FILE, value: {{ print "/etc/quorumgate/rules/" $rulesKey | quote }}}
             {{- end }}
-            {{- if $backup.existingClaim }}
+            {{- if and $backup.existingClaim (not $backup.suspend) }}
             - {name: QUORUMGATE_BACKUP_PATH, value: /backups}
             - {name: QUORUMGATE_BACKUP_INTERVAL, value: {{ $backup.interval | default "6h" | quote }}}
             - {name: QUORUMGATE_BACKUP_KEEP, value: {{ $backup.keep | default 28 | quote }}}

@@ -19,8 +19,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: a node that has lost its data directory bootstraps no empty cluster beside its backups, but can still restore
- * them, join its cluster, or start without data.
+ * Goal: a node that has lost its data directory bootstraps no empty cluster beside its backups, and none from an
+ * outdated file, but can still restore them, join its cluster, or start without data.
  */
 @ClusterTest
 class LostVolumesTest {
@@ -54,11 +54,27 @@ class LostVolumesTest {
     }
 
     @Test
-    void singleNodeRestoresItsBackup(TestRun run) throws Exception {
-        ClusterNode node = run.cluster()
-                .flags("--backup.path=" + backups, "--backup.restore-from=" + addBackupOf("n1"))
-                .startSingle("n1");
+    void singleNodeRestoresItsBackupUnlessItHasALaterOne(TestRun run) throws Exception {
+        Path file = addBackupOf("n1");
+        String[] flags = {"--backup.path=" + backups, "--backup.restore-from=" + file};
+        ClusterNode node = run.cluster().flags(flags).startSingle("n1");
+        assertThat(Nodes.scrape(node)).contains(Fixtures.BACKUP_SAMPLE);
+        node.log().awaitMessage("took and verified a scheduled backup");
+        node.kill();
+        Directories.delete(node.storage());
 
+        Cli.Result check =
+                Cli.of(run, List.of()).run("serve", "--check", "--storage.path=" + node.storage(), flags[0], flags[1]);
+        node.start();
+
+        assertThat(check.err()).contains("lacks the pushes in this node's later backup");
+        assertExitsWith(node, "lacks the pushes in this node's later backup");
+        assertThat(DataLayout.identityFile(node.storage())).doesNotExist();
+
+        Directories.deleteContents(backups);
+        addBackupOf("n1");
+        node.start();
+        TestCluster.awaitReady(node);
         assertThat(Nodes.scrape(node)).contains(Fixtures.BACKUP_SAMPLE);
     }
 
@@ -117,7 +133,7 @@ class LostVolumesTest {
     }
 
     private Path addBackupOf(String node) throws IOException {
-        return Files.copy(Fixtures.BACKUP, backups.resolve("20261121T100000Z-" + node + "-5f3a9c01-17.qgb"));
+        return Files.copy(Fixtures.BACKUP, backups.resolve("20251121T100000Z-" + node + "-5f3a9c01-17.qgb"));
     }
 
     private static void assertExitsWith(ClusterNode node, String message) throws Exception {

@@ -59,8 +59,18 @@ public final class BootstrapRestore {
     /** Throws if this node, which has no data, is known not to start, without asking other members. */
     public static void checkEmptyNode(NodeConfig config) throws IOException, InterruptedException {
         requireNoInterruptedRestore(config);
-        if (isSingleNode(config) && config.restoreFrom().isEmpty()) {
+        if (isSingleNode(config)) {
+            requireCurrentSource(config);
+        }
+    }
+
+    /** Throws unless the node would start from a backup file that is not outdated, or has no backups to start from. */
+    private static void requireCurrentSource(NodeConfig config) throws IOException, InterruptedException {
+        if (config.restoreFrom().isEmpty()) {
             EarlierBackups.requireNone(config);
+        } else {
+            requireBackupFile(config.restoreFrom().get());
+            EarlierBackups.requireNoneAfter(config.restoreFrom().get(), config);
         }
     }
 
@@ -111,13 +121,12 @@ public final class BootstrapRestore {
         if (hasData(directory)) {
             return;
         }
+        requireCurrentSource(config);
         if (config.restoreFrom().isEmpty()) {
-            EarlierBackups.requireNone(config);
             return;
         }
         Path file = config.restoreFrom().get();
         NodeConfig.Cluster cluster = config.cluster();
-        requireBackupFile(file);
         try {
             BackupRestorer restorer = cluster.isStandalone()
                     ? BackupRestorer.forStandaloneNode(file, directory.path(), cluster.self())

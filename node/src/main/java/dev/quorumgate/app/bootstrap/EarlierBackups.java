@@ -1,12 +1,16 @@
 package dev.quorumgate.app.bootstrap;
 
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
+import dev.quorumgate.common.text.FileFailure;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.storage.backup.BackupDirectory;
+import dev.quorumgate.storage.backup.BackupManifest;
+import dev.quorumgate.storage.backup.BackupReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -18,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds the scheduled backups of a node whose data directory is empty. They show that the node is not new, but has lost
  * its data. An empty cluster would then serve wrong totals without access rules, and ignore
- * {@code --backup.restore-from}.
+ * {@code --backup.restore-from}. A cluster from an outdated file would lose the pushes that those backups have.
  */
 final class EarlierBackups {
     private static final Logger logger = LoggerFactory.getLogger(EarlierBackups.class);
@@ -40,6 +44,39 @@ final class EarlierBackups {
                     + " backup; this node's newest is --backup.restore-from=" + newest.get()
                     + " (check it with 'quorumgate backup verify'). To start without data, move this node's backups"
                     + " away, or start once without --backup.path");
+        }
+    }
+
+    /**
+     * Throws if the node has a later backup than the file, which a leftover flag may name. Members take their backups
+     * at different times, and must all restore the same one, so a file of the same cluster may be one interval older.
+     */
+    static void requireNoneAfter(Path file, NodeConfig config) throws IOException, InterruptedException {
+        Optional<Path> newest = findNewest(config);
+        if (newest.isEmpty()) {
+            return;
+        }
+        String remedy = ". If the flag is left over from an earlier restore, start all members with the newest backup."
+                + " To restore this file anyway, start them once without --backup.path (Helm: backup.suspend=true), or"
+                + " move the later backups away";
+        BackupManifest chosen = readManifest(file, "");
+        BackupManifest latest = readManifest(newest.get(), "; it may be later than '" + file + "'" + remedy);
+        Duration allowed = chosen.clusterId().equals(latest.clusterId())
+                ? config.backups().orElseThrow().interval()
+                : Duration.ZERO;
+        if (latest.takenAt().isAfter(chosen.takenAt().plus(allowed))) {
+            throw new IOException("--backup.restore-from: '" + file + "' was taken at "
+                    + chosen.takenAt().truncatedTo(ChronoUnit.SECONDS) + ", and lacks the pushes in this node's later"
+                    + " backup '" + newest.get() + "'" + remedy);
+        }
+    }
+
+    private static BackupManifest readManifest(Path file, String advice) throws IOException {
+        try (BackupReader reader = BackupReader.open(Files.newInputStream(file))) {
+            return reader.manifest();
+        } catch (IOException e) {
+            throw new IOException(
+                    "--backup.restore-from: cannot read '" + file + "': " + FileFailure.describe(e) + advice, e);
         }
     }
 
