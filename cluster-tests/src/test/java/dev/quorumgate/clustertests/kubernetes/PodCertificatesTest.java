@@ -2,6 +2,7 @@ package dev.quorumgate.clustertests.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -67,6 +68,28 @@ class PodCertificatesTest {
         cluster.awaitRollout();
         assertThat(cluster.run(READ_CERTIFICATE)).isNotEmpty().isEqualTo(certificate);
         new PushWorkload(cluster, tls.resolve("ca.crt")).pushDuring(() -> assertHopIsEncrypted(cluster));
+    }
+
+    @Test
+    void lostSecretIsRestoredFromARunningPod(TestRun run) throws Exception {
+        Kubernetes cluster = Kubernetes.start(run, 1);
+        cluster.run(String.join(" && ", Kubernetes.guideCommands("Install").subList(0, 4)));
+        String readSecret = "kubectl get secret quorumgate-certificates -o 'jsonpath={.immutable} {.data}'";
+        String secret = cluster.run(readSecret);
+
+        new PushWorkload(cluster).pushDuring(() -> {
+            cluster.run("kubectl delete secret/quorumgate-certificates pod/quorumgate-2");
+            List<String> commands = Kubernetes.guideCommands("Restore a lost Secret");
+            cluster.run(commands.get(0));
+            Await.until(
+                    "the new pod generates no certificate",
+                    () -> cluster.readPodLog("quorumgate-2")
+                            .contains("is running, and would reject a new certificate"));
+            cluster.run(String.join(" && ", commands.subList(1, commands.size())));
+            cluster.run("kubectl exec quorumgate-0 -- quorumgate health --wait 3m");
+        });
+
+        assertThat(cluster.run(readSecret)).isEqualTo(secret);
     }
 
     @Test

@@ -4,7 +4,6 @@ import com.google.common.net.HostAndPort;
 import dev.quorumgate.admin.cli.base.CliCommand;
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
-import dev.quorumgate.common.grpc.PortCheck;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.config.Machine;
 import java.io.IOException;
@@ -19,8 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -39,7 +36,9 @@ public final class TlsKubernetesCommand extends CliCommand {
     private static final String KEY = "tls.key";
     private static final List<String> FILES = List.of(PemFiles.CA_CERTS, CERTIFICATE, KEY);
     private static final int ATTEMPTS = 5;
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(1);
+
+    /** Longer than a mesh proxy tries to reach its target, which is 10 seconds in Istio. */
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
 
     @Parameters(paramLabel = "HOST", arity = "1..*", description = "Host names of all pods, including future ones.")
     private List<String> hosts = new ArrayList<>();
@@ -53,7 +52,7 @@ public final class TlsKubernetesCommand extends CliCommand {
     @Option(
             names = "--admin-port",
             paramLabel = "PORT",
-            description = "Create no certificate while one of the hosts accepts connections on this port.")
+            description = "Create no certificate while a server responds on this port of one of the hosts.")
     private @Nullable Integer adminPort;
 
     @Option(
@@ -88,7 +87,7 @@ public final class TlsKubernetesCommand extends CliCommand {
                 throw new CliException(
                         ExitCode.REFUSED,
                         "the Secret " + secretName + " is empty, but " + running.get() + " is running, and would reject"
-                                + " a new certificate; restore the Secret, or see 'Switch certificates' in"
+                                + " a new certificate; see 'Restore a lost Secret' in"
                                 + " docs/reference/kubernetes.md");
             }
             // The pods start at the same time. One succeeds, and the others read its files.
@@ -100,19 +99,16 @@ public final class TlsKubernetesCommand extends CliCommand {
         throw new CliException(ExitCode.FAILED, "another program keeps changing the empty Secret " + secretName);
     }
 
-    private Optional<String> findRunningHost() {
-        Map<String, CompletableFuture<Optional<String>>> errors = new TreeMap<>();
-        if (adminPort != null) {
-            // This pod may have no DNS record yet, and a failed lookup would be cached for 30 seconds.
-            String self = Machine.LOCAL.hostName() + ".";
-            hosts.stream()
-                    .filter(host -> !host.startsWith(self))
-                    .forEach(host ->
-                            errors.put(host, PortCheck.findConnectError(host + ":" + adminPort, CONNECT_TIMEOUT)));
+    private Optional<String> findRunningHost() throws IOException, GeneralSecurityException {
+        Integer port = adminPort;
+        if (port == null) {
+            return Optional.empty();
         }
-        return errors.entrySet().stream()
-                .filter(host -> host.getValue().join().isEmpty())
-                .map(Map.Entry::getKey)
+        ServerProbe probe = new ServerProbe(RESPONSE_TIMEOUT);
+        // This pod may have no DNS record yet, and a failed lookup would be cached for 30 seconds.
+        String self = Machine.LOCAL.hostName() + ".";
+        return hosts.stream()
+                .filter(host -> !host.startsWith(self) && probe.hasServer(host, port))
                 .findFirst();
     }
 

@@ -8,6 +8,9 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.quorumgate.admin.cli.Cli;
 import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.common.concurrent.SingleThreadExecutor;
+import dev.quorumgate.common.grpc.LocalCallers;
+import dev.quorumgate.common.grpc.RpcServer;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.common.tls.ReloadingTls;
 import java.io.IOException;
@@ -24,6 +27,8 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -91,24 +96,54 @@ class TlsKubernetesCommandTest {
 
     @Test
     void lostSecretIsNotRefilledWhileAPodRuns() throws Exception {
-        ServerSocket pod = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        String[] command = {
-            "tls",
-            "kubernetes",
-            "127.0.0.1",
-            "--admin-port=" + pod.getLocalPort(),
-            "--secret=shared",
-            "--dir=" + temp.resolve("pod"),
-            "--server=https://localhost:" + server.getAddress().getPort(),
-            "--service-account-dir=" + account
-        };
-
-        try (pod) {
-            assertThat(run(ExitCode.REFUSED, command)).contains("127.0.0.1 is running");
+        InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        try (RpcServer plaintext = RpcServer.start(anyPort, Optional.empty(), LocalCallers.EVERYONE, 1024, List.of())) {
+            assertThat(runBeside(plaintext.port(), ExitCode.REFUSED)).contains("127.0.0.1 is running");
         }
+        int tlsPort = server.getAddress().getPort();
+        assertThat(runBeside(tlsPort, ExitCode.REFUSED)).contains("127.0.0.1 is running");
 
         assertThat(stored).isEmpty();
-        assertThat(run(ExitCode.DONE, command)).contains("created");
+    }
+
+    /** Such a proxy accepts every connection, and closes it if the target does not listen. */
+    @Test
+    void meshProxyIsNoRunningPod() throws Exception {
+        try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                SingleThreadExecutor thread = new SingleThreadExecutor("proxy")) {
+            FutureTask<Boolean> closing = new FutureTask<>(() -> {
+                proxy.accept().close();
+                return true;
+            });
+            thread.run(closing);
+
+            assertThat(runBeside(proxy.getLocalPort(), ExitCode.DONE)).contains("created");
+            assertThat(closing.get()).isTrue();
+        }
+    }
+
+    @Test
+    void frozenPodCountsAsRunningUntilItsPortCloses() throws Exception {
+        ServerProbe probe = new ServerProbe(Duration.ofMillis(50));
+        ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+
+        try (frozen) {
+            assertThat(probe.hasServer("127.0.0.1", frozen.getLocalPort())).isTrue();
+        }
+        assertThat(probe.hasServer("127.0.0.1", frozen.getLocalPort())).isFalse();
+    }
+
+    private String runBeside(int adminPort, ExitCode expected) {
+        return run(
+                expected,
+                "tls",
+                "kubernetes",
+                "127.0.0.1",
+                "--admin-port=" + adminPort,
+                "--secret=shared",
+                "--dir=" + temp.resolve("pod"),
+                "--server=https://localhost:" + server.getAddress().getPort(),
+                "--service-account-dir=" + account);
     }
 
     @Test
