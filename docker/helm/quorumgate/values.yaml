@@ -93,6 +93,7 @@ rules: ""
 rulesConfigMap:
   name: ""
   # Or several ConfigMaps, such as one per team. Each has the same key, and becomes the file NAME.yml of a rules directory.
+  # While one is missing or lacks the key, the rules do not change, and a new pod with an empty volume does not start.
   names: []
   key: rules.yml
 

@@ -320,10 +320,18 @@ spec:
         - {name: quorumgate-rules, configMap: {name: {{ quote . }}, optional: true}}
         {{- end }}
         {{- with $teams }}
-        # Each file is named after its ConfigMap, because equal keys would overwrite each other.
+        # Each file is named after its ConfigMap, because equal keys would overwrite each other. The ConfigMaps are optional, so
+        # that one team cannot keep pods from starting. Instead, a marker makes the node reject the directory without that file.
+        # The markers are part of the pod, so they change together with its ConfigMaps. Their content does not matter.
         - name: quorumgate-rules
           projected:
             sources:
+              - configMap:
+                  name: {{ $name }}
+                  items:
+                    {{- range . }}
+                    - {key: QUORUMGATE_CLUSTER_AUTO_JOIN, path: {{ printf "%s.yml.required" . | quote }}}
+                    {{- end }}
               {{- range . }}
               - configMap: {name: {{ quote . }}, optional: true, items: [{key: {{ quote $rulesKey }}, path: {{ printf "%s.yml" . | quote }}}]}
               {{- end }}

@@ -21,6 +21,7 @@ import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import dev.quorumgate.clustertests.harness.shipped.Chart;
 import dev.quorumgate.clustertests.harness.shipped.Dashboard;
 import dev.quorumgate.clustertests.harness.shipped.Manifest;
+import dev.quorumgate.gateway.rules.RulesText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -189,6 +190,52 @@ class KubernetesFilesTest {
                         "\"value\":\"/etc/quorumgate/rules\"",
                         "{\"key\":\"rules.yml\",\"path\":\"payments.yml\"}",
                         "{\"key\":\"rules.yml\",\"path\":\"search.yml\"}");
+    }
+
+    /** Fills the volume as a kubelet does, which leaves out what an optional ConfigMap lacks. */
+    @Test
+    void rulesDirectoryIsInvalidWhileATeamsConfigMapIsMissing(@TempDir Path volume) throws Exception {
+        Manifest manifest = Manifest.parse(
+                Chart.template("rulesConfigMap: {names: [payments, search]}").output());
+        Map<String, JsonObject> configMaps = manifest.objectsOfKind("ConfigMap").stream()
+                .collect(Collectors.toMap(Manifest::name, each -> objectAt(each, "data")));
+        configMaps.put(
+                "search", JsonParser.parseString("{'rules.yml': 'rules: []'}").getAsJsonObject());
+        JsonObject rules =
+                objectList(objectAt(manifest.workload("quorumgate"), "spec", "template", "spec"), "volumes").stream()
+                        .filter(each -> each.get("name").getAsString().equals("quorumgate-rules"))
+                        .findFirst()
+                        .orElseThrow();
+        for (JsonObject source : objectList(objectAt(rules, "projected"), "sources")) {
+            JsonObject configMap = objectAt(source, "configMap");
+            JsonObject data = configMaps.getOrDefault(configMap.get("name").getAsString(), new JsonObject());
+            for (JsonObject item : objectList(configMap, "items")) {
+                JsonElement text = data.get(item.get("key").getAsString());
+                if (text == null) {
+                    assertThat(configMap.get("optional").getAsBoolean())
+                            .as("the pod starts")
+                            .isTrue();
+                } else {
+                    Files.writeString(volume.resolve(item.get("path").getAsString()), text.getAsString());
+                }
+            }
+        }
+
+        assertThatThrownBy(() -> RulesText.read(volume)).hasMessageContaining("payments.yml' does not exist");
+        Files.writeString(volume.resolve("payments.yml"), "rules: []");
+        assertThat(RulesText.split(RulesText.read(volume)))
+                .extracting(RulesText.Part::file)
+                .containsExactly("payments.yml", "search.yml");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void suspendedBackupsStayMountedForARestore(boolean isSuspended) throws Exception {
+        String values = "backup: {existingClaim: backups, restoreFrom: a.qgb, suspend: " + isSuspended + "}";
+        JsonObject nodes = Manifest.parse(Chart.template(values).output()).workload("quorumgate");
+
+        assertThat(nodes.toString()).contains("\"mountPath\":\"/backups\"");
+        assertThat(nodes.toString().contains("QUORUMGATE_BACKUP_PATH")).isNotEqualTo(isSuspended);
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestRun;
@@ -121,6 +122,39 @@ class InstallationTest {
                 .until(() -> cluster.run(push.formatted("other")).equals("200"));
         assertThat(cluster.run(pods)).isEqualTo(podsBefore);
         assertThat(cluster.readPodLog("quorumgate-0")).containsOnlyOnce("starting Quorumgate");
+    }
+
+    @Test
+    void missingTeamStopsOnlyANewCluster(TestRun run) throws Exception {
+        Kubernetes cluster = Kubernetes.start(run, 1);
+        cluster.pushImage();
+        String create = "kubectl create configmap %s --from-literal='rules.yml=rules: []'";
+        cluster.run(create.formatted("search"));
+        cluster.run("helm install quorumgate docker/helm/quorumgate --set image.registry=registry.example.org"
+                + " --set 'rulesConfigMap.names={payments,search}'");
+        Await.until(
+                "a pod names the missing file",
+                () -> cluster.runUnchecked("grep -q \"payments.yml' does not exist\" $LAB/pods/*/log")
+                        .succeeded());
+        cluster.run(create.formatted("payments") + " && kubectl delete pod quorumgate-{0,1,2} --grace-period=1");
+        cluster.awaitRollout();
+
+        new PushWorkload(cluster).pushDuring(() -> {
+            cluster.helmUpgrade("--set 'rulesConfigMap.names={payments,search,misspelled}'");
+            cluster.awaitRollout();
+            Await.until(
+                    "the pods raise an alarm",
+                    () -> cluster.readPodLog("quorumgate-0").contains("misspelled.yml' does not exist"));
+
+            cluster.run(create.formatted("billing") + " && kubectl delete configmap payments");
+            cluster.helmUpgrade("--set 'rulesConfigMap.names={search,billing}'");
+            cluster.awaitRollout();
+        });
+
+        cluster.run("kubectl exec quorumgate-0 -- quorumgate health --wait 1m");
+        assertThat(cluster.run("kubectl exec quorumgate-0 -- quorumgate rules get"))
+                .contains("billing.yml", "search.yml")
+                .doesNotContain("payments.yml");
     }
 
     @Test

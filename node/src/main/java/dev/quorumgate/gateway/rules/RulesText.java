@@ -26,6 +26,9 @@ public final class RulesText {
     /** Excludes hidden files, such as the lock files of editors. */
     private static final Pattern FILE_NAME = Pattern.compile("(?is)[^.].*\\.ya?ml");
 
+    /** Marks a file as required, because Kubernetes silently leaves out the file of a missing ConfigMap. */
+    private static final String REQUIRED_SUFFIX = ".required";
+
     private static final Pattern LINE_AND_COLUMN = Pattern.compile("\\d+:\\d+: ");
 
     /**
@@ -81,10 +84,12 @@ public final class RulesText {
     private static List<Path> listDirectory(Path directory) throws IOException {
         List<Path> files;
         try (Stream<Path> entries = Files.list(directory)) {
-            files = entries.filter(file -> FILE_NAME
+            files = entries.map(RulesText::resolveMarker)
+                    .filter(file -> FILE_NAME
                                     .matcher(String.valueOf(file.getFileName()))
                                     .matches()
                             && !Files.isDirectory(file))
+                    .distinct()
                     .limit(FILES_MAX + 1)
                     .sorted()
                     .toList();
@@ -99,6 +104,14 @@ public final class RulesText {
                     + (files.isEmpty() ? "no" : "more than " + FILES_MAX) + " *.yml or *.yaml files");
         }
         return files;
+    }
+
+    /** Returns the file that a marker requires, so that reading it fails if it is missing, or else the entry. */
+    private static Path resolveMarker(Path entry) {
+        String name = String.valueOf(entry.getFileName());
+        return name.endsWith(REQUIRED_SUFFIX)
+                ? entry.resolveSibling(name.substring(0, name.length() - REQUIRED_SUFFIX.length()))
+                : entry;
     }
 
     /** Returns the files of a document, of which there is at least one. Comments above the first header are dropped. */

@@ -210,7 +210,14 @@ record ContainerSettings(JsonObject pod, int number, JsonObject container) {
 
     private Map<String, String> readProjection(JsonObject source) throws IOException, InterruptedException {
         if (source.has("configMap")) {
-            return fetchResourceData("configmaps", stringField(objectAt(source, "configMap"), "name"));
+            JsonObject configMap = objectAt(source, "configMap");
+            Map<String, String> data = fetchResourceData("configmaps", stringField(configMap, "name"));
+            return configMap.has("items")
+                    ? objectList(configMap, "items").stream()
+                            .filter(item -> data.containsKey(stringField(item, "key")))
+                            .collect(Collectors.toMap(
+                                    item -> stringField(item, "path"), item -> data.get(stringField(item, "key"))))
+                    : data;
         }
         if (source.has("downwardAPI")) {
             return objectList(objectAt(source, "downwardAPI"), "items").stream()
