@@ -1,20 +1,15 @@
 package dev.quorumgate.clustertests.promises;
 
+import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** The intended incompatibilities with the previous release. Each has an upgrade step in the changelog. */
-@SuppressWarnings("ImmutableEnumChecker") // the predicates are stateless
-enum IntendedChange {
-    ;
+final class IntendedChange {
+    private static final List<Predicate<ComparisonStep>> ALL = List.of();
 
-    private final Predicate<ComparisonStep> appliesTo;
-
-    IntendedChange(Predicate<ComparisonStep> appliesTo) {
-        this.appliesTo = appliesTo;
-    }
+    private IntendedChange() {}
 
     static boolean explains(ComparisonStep step) {
-        return Stream.of(values()).anyMatch(change -> change.appliesTo.test(step));
+        return ALL.stream().anyMatch(change -> change.test(step));
     }
 }

@@ -64,7 +64,7 @@ public final class SendTimes {
             return false;
         }
         SendTime next = sent.withNanos(Math.max(latest.nanosOnClockOf(sent), untilNanos));
-        row.put(key, next.appendCorrectionTo(ByteBuffer.wrap(encode(next.nanos()))));
+        row.put(key, next.appendCorrectionTo(encode(next.nanos())));
         return true;
     }
 

@@ -30,7 +30,9 @@ record GaugeWrite(long run, SendTime time) {
     }
 
     byte[] encode() {
-        return time.appendCorrectionTo(
-                ByteBuffer.allocate(2 * Long.BYTES).putLong(run).putLong(time.nanos()));
+        return time.appendCorrectionTo(ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(run)
+                .putLong(time.nanos())
+                .array());
     }
 }

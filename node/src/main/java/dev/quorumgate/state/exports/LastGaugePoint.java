@@ -20,6 +20,7 @@ record LastGaugePoint(SendTime time, int valueHash) {
     byte[] encode() {
         return time.appendCorrectionTo(ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
                 .putLong(time.nanos())
-                .putInt(valueHash));
+                .putInt(valueHash)
+                .array());
     }
 }

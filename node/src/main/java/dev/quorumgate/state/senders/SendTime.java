@@ -44,13 +44,13 @@ public record SendTime(long nanos, long correctedNanos) {
     }
 
     /** Returns a stored value that contains {@link #nanos}, with the correction appended if there is one. */
-    public byte[] appendCorrectionTo(ByteBuffer value) {
+    public byte[] appendCorrectionTo(byte[] value) {
         return isFast()
-                ? ByteBuffer.allocate(value.capacity() + Long.BYTES)
-                        .put(value.array())
+                ? ByteBuffer.allocate(value.length + Long.BYTES)
+                        .put(value)
                         .putLong(correctedNanos)
                         .array()
-                : value.array();
+                : value;
     }
 
     /** Reads what {@link #appendCorrectionTo} has appended to a value. */
