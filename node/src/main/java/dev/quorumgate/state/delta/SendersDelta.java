@@ -13,6 +13,7 @@ import dev.quorumgate.state.senders.SenderLimits;
 import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.senders.StreamValues;
 import dev.quorumgate.state.view.EntryWorkLimiter;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +43,9 @@ public final class SendersDelta {
     private static final long EXTRA_FREED_BYTES = 16 << 10;
 
     private static final long INTERVAL_SECONDS_MAX = Duration.ofDays(1).toSeconds();
+
+    /** The key under which an imported row keeps the time of its last export before the backup. */
+    private static final long IMPORTED_SEEN_NANOS = -103;
 
     private final HistoryDelta history;
     private final EntryWorkLimiter work;
@@ -228,12 +232,10 @@ public final class SendersDelta {
      */
     public long findLead(long id, long lastExportNanos, long exportNanos) {
         Sender row = history.senders().byId().get(id);
-        return row == null
-                        || lastExportNanos <= exportNanos
-                        || !history.format().correctsFastClocks()
+        return row == null || !history.format().correctsFastClocks()
                 ? 0
                 : lastExportNanos
-                        - SendTime.of(lastExportNanos, row.seenNanos()).nanosOnClockOf(sendTimeOf(exportNanos));
+                        - SendTime.of(lastExportNanos, row.seenNanos()).nanosForSameSender(sendTimeOf(exportNanos));
     }
 
     /** Returns the room that the job has in the table, and restricts this export to it. */
@@ -413,27 +415,39 @@ public final class SendersDelta {
     /**
      * Adds a sender from a backup, unless this cluster may have seen later values of it. Call {@link #flush} afterwards.
      *
-     * @return true if this cluster knows the sender, or has its tombstone
+     * @return true if this cluster may have counted a part of the saved values itself
      */
     public boolean importSender(GroupBackupState.SavedSender saved) {
+        long seenNanos = Math.min(saved.seenNanos(), timeNanos);
+        SortedMap<Long, byte[]> values = new TreeMap<>(saved.values());
+        values.put(
+                IMPORTED_SEEN_NANOS,
+                ByteBuffer.allocate(Long.BYTES).putLong(seenNanos).array());
         Sender row = new Sender(
                 saved.id(),
                 job,
                 saved.startNanos(),
-                Math.min(saved.seenNanos(), timeNanos),
+                seenNanos,
                 saved.mayHaveBeenEvicted(),
                 0,
-                StreamValues.NONE.with(saved.values()));
-        work.spendExempt(
-                EntryWorkLimiter.Kind.SENDERS, SENDER_STEPS + row.values().size(), row.bytes());
+                StreamValues.NONE.with(values));
+        work.spendExempt(EntryWorkLimiter.Kind.SENDERS, SENDER_STEPS + values.size(), row.bytes());
         Senders table = history.senders();
-        if (table.byId().get(row.id()) != null || tombstoneSeenNanos(row.id()) != 0) {
+        Sender known = table.byId().get(row.id());
+        if (known != null) {
+            byte[] imported = known.values().get(IMPORTED_SEEN_NANOS);
+            long baseNanos = imported == null ? 0 : ByteBuffer.wrap(imported).getLong();
+            // A later backup replaces the row of an earlier one, unless the process has exported since.
+            if (seenNanos <= baseNanos || known.seenNanos() != baseNanos) {
+                return seenNanos > baseNanos;
+            }
+        } else if (tombstoneSeenNanos(row.id()) != 0) {
             return true;
+        } else if (seenNanos <= table.exportWatermarkNanos(partition)) {
+            return false; // its next export only sets a baseline
         }
-        if (row.seenNanos() > table.exportWatermarkNanos(partition)) {
-            importedBytes += row.bytes();
-            history.setSenders(table.with(row));
-        }
+        importedBytes += row.bytes();
+        history.setSenders(table.with(row));
         return false;
     }
 

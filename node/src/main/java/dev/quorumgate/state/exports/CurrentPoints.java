@@ -61,7 +61,7 @@ record CurrentPoints(ProcessExport.Context context) {
                 && !context.totals().aggregation().hasGaugeMode(name)) {
             context.tables().openGaugeWrites(context.key()).put(name, GaugeWrite.UP_DOWN);
             UpDownWriter upDown = new UpDownWriter(context, isHostMetric);
-            return writeSums(stored, upDown.selectPoints(metric, sent, latest), mode, upDown::contribute);
+            return writeSums(stored, upDown.selectPoints(sent, latest), mode, upDown::contribute);
         }
         if (new ExportedGauges(context.entry().history().senders()).isUpDownSum(context.key(), name)) {
             context.tables()

@@ -200,7 +200,7 @@ final class ProcessPoints {
             LastGaugePoint next =
                     new LastGaugePoint(tables.sendTimeOf(pointKey.timeNanos()), (int) Hash64.of(point.value()));
             SendTime previousTime = previous.map(LastGaugePoint::time).orElse(SendTime.NONE);
-            boolean isLate = previousTime.isAfter(next.time())
+            boolean isLate = previousTime.nanosForSameSender(next.time()) > pointKey.timeNanos()
                     && !(match.startsRun() && previousTime.nanos() > nowNanos + CLOCK_SKEW_NANOS_MAX);
             if (isLate && isAnonymous) {
                 warnings.accept(

@@ -1,11 +1,9 @@
 package dev.quorumgate.state.exports;
 
 import dev.quorumgate.metrics.model.DataPointKey;
-import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
 import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.ExportingProcess.Trait;
 import dev.quorumgate.metrics.model.Hash64;
-import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.senders.Contribution;
 import dev.quorumgate.state.senders.SendTime;
 import dev.quorumgate.state.senders.WriterSum;
@@ -41,12 +39,8 @@ record UpDownWriter(ProcessExport.Context context, boolean isHostMetric) {
      * Returns the points to contribute. Concurrent processes with one identity share their record of the latest points,
      * so it must not filter the newest export of any of them.
      */
-    KeyedPoints selectPoints(Command.Points metric, KeyedPoints sent, KeyedPoints latest) {
-        return hasSharedIdentity()
-                        && metric.temporality() == Temporality.CURRENT
-                        && context.match().isLatestExport()
-                ? sent
-                : latest;
+    KeyedPoints selectPoints(KeyedPoints sent, KeyedPoints latest) {
+        return hasSharedIdentity() && context.match().isLatestExport() ? sent : latest;
     }
 
     void contribute(WriterSum sum, DataPointKey pointKey, double value) {

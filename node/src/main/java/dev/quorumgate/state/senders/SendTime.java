@@ -6,7 +6,7 @@ import java.time.Duration;
 /**
  * When a value was sent. A fast clock must not make its values hide those of the next minutes, so they count as sent
  * when they arrived. Two fast clocks are compared as they are, because they may be the same one, or the cluster's clock
- * may be slow. The constant is part of the log format.
+ * may be slow. The constants are part of the log format.
  *
  * @param nanos the time on the sender's clock
  * @param correctedNanos the time of arrival if the sender's clock is fast, or else {@code nanos}
@@ -16,6 +16,9 @@ public record SendTime(long nanos, long correctedNanos) {
 
     /** How far a correct clock may be ahead of the cluster's. */
     private static final long TOLERANCE_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /** The time between two exports of one sender that a retry may swap, as with a flush and the shutdown after it. */
+    private static final long REORDER_NANOS = Duration.ofSeconds(30).toNanos();
 
     public static SendTime of(long nanos, long arrivalNanos) {
         return new SendTime(nanos, nanos - arrivalNanos > TOLERANCE_NANOS ? arrivalNanos : nanos);
@@ -33,6 +36,14 @@ public record SendTime(long nanos, long correctedNanos) {
     /** Returns this time on the kind of clock that the other time is from. */
     public long nanosOnClockOf(SendTime other) {
         return other.isFast() ? nanos : correctedNanos;
+    }
+
+    /**
+     * Like {@link #nanosOnClockOf}, for a time from the same identity. A slightly earlier time is then a delayed export,
+     * whose delay makes the fast clock look correct.
+     */
+    public long nanosForSameSender(SendTime other) {
+        return nanos - other.nanos <= REORDER_NANOS ? nanos : nanosOnClockOf(other);
     }
 
     public boolean isAfter(SendTime other) {

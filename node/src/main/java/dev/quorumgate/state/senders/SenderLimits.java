@@ -17,7 +17,7 @@ import java.util.Optional;
  * which a job above its fair share cannot use for new processes. Its known processes may grow into half of it, because
  * their values do so without new series. A job below its fair share may use nearly all of it. A job that is so small
  * that it would also fit into its share of the headroom alone is never rejected, even if the maximum has fallen below
- * what the large jobs already use.
+ * what the large jobs already use. A sender becomes repeating only while its job has room.
  *
  * @param reservedBytes the size that the table may always have
  * @param bytesMax the size including borrowed heap

@@ -82,6 +82,21 @@ class FastClockTest {
         assertThat(etl.metricValue("rows_total")).isEqualTo(2);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"id=p", "team=data", "host.name=h process.pid=1"})
+    void retryThatMakesTheClockLookCorrectIsStillLate(String resource) {
+        long start = etl.advanceClock(0) + 10 * SECOND;
+        long flush = etl.advanceClock(5) + 10 * SECOND;
+        etl.advanceClock(1);
+        etl.export(resource, start, flush + SECOND, gauge("ok", 1), upDownCounter("busy", CUMULATIVE, 0));
+        etl.advanceClock(8);
+
+        etl.export(resource, start, flush, gauge("ok", 0), upDownCounter("busy", CUMULATIVE, 3));
+
+        assertThat(etl.metricValue("ok")).isEqualTo(1);
+        assertThat(etl.metricValue("busy")).isZero();
+    }
+
     @Test
     void exportFromBeforeTheFastRunIsStillLate() {
         run("id=%s", LEAD, gauge("ok", 1));

@@ -109,6 +109,7 @@ class SenderSharesTest {
                     .isLessThan(BYTES_MAX);
         }
 
+        assertThat(etl.metricValue("rows_total")).isBetween(4.0 * 200, 4.0 * 500);
         assertThat(tryExport("etl", 999, counter("rows", CUMULATIVE, 1))).isEmpty();
         assertThat(tryExport("cron", 0, counter("runs", CUMULATIVE, 1))).isPresent();
     }

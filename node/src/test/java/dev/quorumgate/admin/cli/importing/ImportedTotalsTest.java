@@ -31,7 +31,7 @@ class ImportedTotalsTest {
 
     private final ExportReplica source = new ExportReplica(1 << 20);
     private final ExportReplica target = new ExportReplica(1 << 20);
-    private final StateView backup;
+    private StateView backup;
 
     ImportedTotalsTest() {
         export(source, "ended", 20);
@@ -51,6 +51,28 @@ class ImportedTotalsTest {
         assertThat(importBackup(target)).isInstanceOf(Outcome.Accepted.class);
         export(target, "running", 91);
         assertThat(total(target)).isEqualTo(118);
+    }
+
+    @Test
+    void laterBackupReplacesTheValuesOfAnEarlierOne() throws Exception {
+        importBackup(target);
+        export(source, "running", 100);
+        backup = source.latestView();
+
+        importBackup(target);
+
+        export(target, "running", 110);
+        assertThat(total(target)).isEqualTo(130);
+    }
+
+    @Test
+    void interruptedImportCanBeRepeatedAfterAnExport() throws Exception {
+        importSenders(target);
+        export(target, "running", 90);
+
+        assertThat(importBackup(target)).isInstanceOf(Outcome.Accepted.class);
+
+        assertThat(total(target)).isEqualTo(110);
     }
 
     @Test
@@ -101,6 +123,11 @@ class ImportedTotalsTest {
     }
 
     private Outcome importBackup(ExportReplica cluster) throws Exception {
+        return apply(cluster, savedGroup(), new TotalsContext(false, importSenders(cluster), List.of()));
+    }
+
+    /** Returns whether the senders overlap with the cluster's. */
+    private boolean importSenders(ExportReplica cluster) throws Exception {
         List<Sender> senders = new ArrayList<>();
         backup.history().senders().byId().forEachEntry((id, sender) -> senders.add(sender));
         senders.removeIf(sender -> !sender.hasStreams());
@@ -108,11 +135,9 @@ class ImportedTotalsTest {
                         List.of(SenderUploader.toRequest(KEY, backup.position().timeNanos(), senders)),
                         PushPolicy.CHECKED)
                 .get(0));
-        boolean overlaps = ((Hint.FromBackup)
-                        ((Outcome.Accepted) outcome).hint().orElseThrow())
+        return ((Hint.FromBackup) ((Outcome.Accepted) outcome).hint().orElseThrow())
                 .effects()
                 .contains(Hint.BackupEffect.SENDERS_OVERLAP);
-        return apply(cluster, savedGroup(), new TotalsContext(false, overlaps, List.of()));
     }
 
     private Group savedGroup() {
