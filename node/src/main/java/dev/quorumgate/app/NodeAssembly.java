@@ -89,6 +89,7 @@ import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -121,6 +122,10 @@ final class NodeAssembly implements Closeable {
     private final Supervisor supervisor;
     private final ShutdownHook shutdownHook;
     private final NodeHealthState healthState;
+
+    /** The time that a quorum agrees with, for everything that is stored. */
+    private final Clock quorumClock;
+
     private final PushSettings pushSettings;
     private final HeapBudgets heap = HeapBudgets.ofThisProcess();
     private final MemoryBudget parseBudget = MemoryBudget.forParsing(heap);
@@ -182,6 +187,7 @@ final class NodeAssembly implements Closeable {
         this.supervisor = supervisor;
         this.shutdownHook = shutdownHook;
         this.healthState = new NodeHealthState(config, heap, Clock.systemUTC());
+        this.quorumClock = healthState.quorumClock().withZone(ZoneOffset.UTC);
         parseBudget.limitBorrowing(healthState.heapUsage()::freeBytes);
         this.pushSettings = PushSettings.of(config.push(), config.limits(), config.otlp());
         this.rulesFile = config.rulesFile().map(RulesFile::new);
@@ -381,6 +387,7 @@ final class NodeAssembly implements Closeable {
             SystemdNotifier.reportStatus(reason);
         });
         replication.handshake().recordQuorumConfirmation();
+        healthState.awaitQuorumClock();
         if (takeover.isPresent()) {
             takeover.get().run(node, node.commandLog(), this::reportWaiting);
             supervisor.readiness().setTakingOver(false);
@@ -389,7 +396,8 @@ final class NodeAssembly implements Closeable {
         // Before the rules, because a change to many groups takes several log entries.
         components.register(
                 "backlog",
-                LeaderTasks.startBacklogResumer(node, node.commandLog(), healthState.pushAdmission()::tableQuota));
+                LeaderTasks.startBacklogResumer(
+                        node, node.commandLog(), healthState.pushAdmission()::tableQuota, quorumClock));
         // After the takeover, so that no limit rejects the migrated groups.
         if (replication.rulesSync().isPresent()) {
             RulesFileSync sync = replication.rulesSync().get();
@@ -412,7 +420,8 @@ final class NodeAssembly implements Closeable {
     private void startBackgroundTasks(Storage storage, Replication replication, Servers servers) {
         RaftNode node = replication.node();
         MissingUsersCheck.warnAboutLockouts(storage.identity().node(), node.latestView(), storage.webConfig());
-        components.register("expiry", LeaderTasks.startExpiry(node, replication.commands(), servers.ruleMetrics()));
+        components.register(
+                "expiry", LeaderTasks.startExpiry(node, replication.commands(), servers.ruleMetrics(), quorumClock));
         components.register("first scrape", ScrapeCacheWarmer.start(node.latestView(), healthState.readMemoryBudget()));
         servers.schedule()
                 .ifPresent(each -> components.register(
@@ -516,7 +525,7 @@ final class NodeAssembly implements Closeable {
         return new RaftNode(
                 settings,
                 client,
-                Clock.systemUTC(),
+                quorumClock,
                 bootstrap.withRemovalRecording(supervisor),
                 healthState.pushAdmission(),
                 unloaded -> healthState.readMemoryBudget().releaseMemory(unloaded, List.of()),
@@ -553,7 +562,7 @@ final class NodeAssembly implements Closeable {
                         backups,
                         () -> !node.latestView().byKey().isEmpty(),
                         lastBackup,
-                        Instant::now,
+                        quorumClock::instant,
                         System::nanoTime));
     }
 
@@ -639,7 +648,8 @@ final class NodeAssembly implements Closeable {
                         appender,
                         pushSettings.rules(),
                         config.web().adminApiEnabled(),
-                        healthState.pushAdmission()::trashBytesMax),
+                        healthState.pushAdmission()::trashBytesMax,
+                        quorumClock),
                 reader,
                 node::confirmLeadership,
                 supervisor.readiness(),

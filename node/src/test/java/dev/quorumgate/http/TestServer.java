@@ -51,6 +51,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -134,7 +135,8 @@ public final class TestServer implements AutoCloseable {
         services = new NodeServices(
                 NODE,
                 new PushService(settings, log, appender, memory, Optional.of(new PushMonitor(metrics, refusals, NODE))),
-                new DeletionService(appender, settings.rules(), builder.adminApi, () -> Long.MAX_VALUE),
+                new DeletionService(
+                        appender, settings.rules(), builder.adminApi, () -> Long.MAX_VALUE, InstantSource.system()),
                 log,
                 () -> leadership.get(),
                 readiness,

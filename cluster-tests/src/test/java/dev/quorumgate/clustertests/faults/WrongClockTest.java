@@ -14,20 +14,59 @@ import dev.quorumgate.clustertests.harness.machine.WrongClock;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: a cluster time in the future raises an alarm, and restoring a rewound backup corrects the time without data
- * loss.
+ * Goal: one member's clock cannot move cluster time. If a quorum's clocks have moved it into the future, an alarm is
+ * raised, and restoring a rewound backup corrects the time without data loss.
  */
-@Tag("long")
 @ClusterTest
 class WrongClockTest {
     private static final String COUNTER_BODY = "# TYPE runs_total counter\nruns_total 1\n";
 
+    @Test
+    void clusterTimeFollowsQuorumOfClocks(TestRun run) throws Exception {
+        WrongClock clocks = WrongClock.create(run);
+        TestCluster.Builder builder = run.cluster().nodes(3).flags(TestCluster.LONG_ELECTION_TIMEOUT);
+        for (String name : List.of("n1", "n2", "n3")) {
+            builder.commandPrefix(name, clocks.forMachine(name).commandPrefix());
+        }
+        TestCluster cluster = builder.start();
+        ClusterNode leader = cluster.leader();
+        Gateway gateway = leader.gateway();
+        assertPushTimeIsAheadBy(Duration.ZERO, gateway);
+
+        // After all clocks have jumped, as after a suspend, even the first push has the new time.
+        for (ClusterNode node : cluster.nodesExcept(leader)) {
+            clocks.forMachine(node.name()).setAhead();
+        }
+        clocks.forMachine(leader.name()).setAhead();
+        assertPushTimeIsAheadBy(Duration.ofDays(30), gateway);
+        assertThat(gateway.push("/job/deleted", COUNTER_BODY).status()).isEqualTo(200);
+        assertThat(gateway.delete("/job/deleted").status()).isEqualTo(202);
+
+        clocks.forMachine(leader.name()).setAhead();
+        assertPushTimeIsAheadBy(Duration.ofDays(30), gateway);
+        assertThat(gateway.get("/api/v2/trash").text()).contains("\"deleted\"");
+        leader.log().awaitMessage("alarm=CLOCK_SKEW member=" + leader.name());
+    }
+
+    private static void assertPushTimeIsAheadBy(Duration ahead, Gateway gateway) throws Exception {
+        long earliest = Instant.now().plus(ahead).getEpochSecond() - 1;
+        // A request that is in flight during a jump fails.
+        Await.untilAsserted(
+                "a push is stored",
+                () -> assertThat(gateway.push("/job/a", COUNTER_BODY).status()).isEqualTo(200));
+        assertThat(Exposition.parse(gateway.scrapePushed().text()).value("push_time_seconds{instance=\"\",job=\"a\"}"))
+                .isBetween((double) earliest, Instant.now().plus(ahead).getEpochSecond() + 1.0);
+    }
+
+    @Tag("long")
     @ParameterizedTest(name = "{0} nodes")
     @ValueSource(ints = {1, 3})
     void restoringRewoundBackupCorrectsClusterTime(int size, TestRun run) throws Exception {

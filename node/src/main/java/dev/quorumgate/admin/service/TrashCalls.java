@@ -29,7 +29,7 @@ final class TrashCalls {
 
     ListDeletionsReply list(TrashFilter filter, CallDeadline deadline) throws Exception {
         TrashQuery query = parseQuery(filter);
-        TrashQuery.Result matches = DeletionService.findInTrash(deadline.await(reader.readLinearizable()), query);
+        TrashQuery.Result matches = deletions.findInTrash(deadline.await(reader.readLinearizable()), query);
         ListDeletionsReply.Builder reply = ListDeletionsReply.newBuilder()
                 .setGroups(matches.groupKeys().size())
                 .setSeries(matches.seriesCount())

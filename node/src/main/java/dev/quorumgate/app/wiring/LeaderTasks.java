@@ -16,13 +16,15 @@ import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TableQuota;
-import java.time.Clock;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Starts the background threads that propose commands while this node is the leader. */
+/**
+ * Starts the background threads that propose commands while this node is the leader. They must read the clock that
+ * stamps the entries, or they would propose changes that the state machine does not consider due.
+ */
 public final class LeaderTasks {
     private LeaderTasks() {}
 
@@ -30,7 +32,8 @@ public final class LeaderTasks {
      * Starts the thread that runs the {@link Expirer}, {@link RunPruner}, {@link GaugeSumRefresher} and
      * {@link EmptyLabelMerger}. The outcomes of their commands are logged and counted in metrics.
      */
-    public static SingleThreadExecutor startExpiry(RaftNode node, CommandLog log, RuleMetrics metrics) {
+    public static SingleThreadExecutor startExpiry(
+            RaftNode node, CommandLog log, RuleMetrics metrics, InstantSource clock) {
         Client leader = Client.forOperator(new Actor("(leader)", node.id().name()));
         CommandLog countingLog = (command, waited, isWanted) -> log.append(command, waited, isWanted)
                 .whenComplete((outcome, failure) -> {
@@ -47,17 +50,18 @@ public final class LeaderTasks {
         thread.schedulePeriodically(
                 Expirer.INTERVAL_MILLIS, new EmptyLabelMerger(node::latestView, append, () -> isLeader(node))::run);
         RunPruner pruner = new RunPruner(node::latestView, append, () -> isLeader(node));
-        thread.schedulePeriodically(RunPruner.INTERVAL_MILLIS, () -> pruner.run(Instant.now()));
+        thread.schedulePeriodically(RunPruner.INTERVAL_MILLIS, () -> pruner.run(clock.instant()));
         GaugeSumRefresher recounter = new GaugeSumRefresher(node::latestView, append, () -> isLeader(node));
-        thread.schedulePeriodically(GaugeSumRefresher.INTERVAL_MILLIS, () -> recounter.run(Instant.now()));
+        thread.schedulePeriodically(GaugeSumRefresher.INTERVAL_MILLIS, () -> recounter.run(clock.instant()));
         return thread;
     }
 
-    public static SingleThreadExecutor startBacklogResumer(RaftNode node, CommandLog log, Supplier<TableQuota> quota) {
+    public static SingleThreadExecutor startBacklogResumer(
+            RaftNode node, CommandLog log, Supplier<TableQuota> quota, InstantSource clock) {
         SingleThreadExecutor thread = new SingleThreadExecutor("backlog");
         thread.schedulePeriodically(
                 BacklogResumer.INTERVAL_MILLIS,
-                new BacklogResumer(node::latestView, log::append, () -> isLeader(node), quota, Clock.systemUTC())::run);
+                new BacklogResumer(node::latestView, log::append, () -> isLeader(node), quota, clock)::run);
         return thread;
     }
 

@@ -14,6 +14,7 @@ import dev.quorumgate.cluster.alarms.SenderMemoryMonitor;
 import dev.quorumgate.cluster.health.HealthMonitor;
 import dev.quorumgate.cluster.leader.LeaderControlLoop;
 import dev.quorumgate.cluster.leader.PushAdmission;
+import dev.quorumgate.cluster.leader.QuorumClock;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.HeapBudgets;
@@ -39,6 +40,7 @@ import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -126,7 +128,8 @@ public final class NodeAlarms implements PeerNotifications {
 
         SingleThreadExecutor thread = monitors.register("leader's round", new SingleThreadExecutor("leader-round"));
         ClusterPeers cluster = new RaftClusterPeers(node, peers, supervisor.readiness(), diskMonitor);
-        controlLoop = new LeaderControlLoop(cluster, registry, admission, System::nanoTime, thread::run);
+        QuorumClock clock = healthState.quorumClock();
+        controlLoop = new LeaderControlLoop(cluster, registry, admission, clock, System::nanoTime, thread::run);
         ReportPoller.Listener listener = (local, others, fresh) -> {
             Optional<String> outdated = PeerVersionCheck.findProblem(others.stream()
                     .filter(other -> local.recordedFormat() < LogFormat.OLDEST_WRITTEN)
@@ -146,7 +149,12 @@ public final class NodeAlarms implements PeerNotifications {
         thread.schedulePeriodically(ReportPoller.PERIOD_MILLIS, poller::poll);
 
         senderMonitor = new SenderMemoryMonitor(
-                node::latestView, node::tableQuota, config.otlp().senderBytes(), Clock.systemUTC(), nodeName, registry);
+                node::latestView,
+                node::tableQuota,
+                config.otlp().senderBytes(),
+                clock.withZone(ZoneOffset.UTC),
+                nodeName,
+                registry);
         thread.schedulePeriodically(SenderMemoryMonitor.CHECK_MILLIS, senderMonitor::check);
         monitors.register(
                 "health watch", new HealthMonitor(node, reports, registry, files.certificateExpiry()).start());

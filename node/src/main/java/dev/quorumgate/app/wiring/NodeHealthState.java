@@ -3,6 +3,7 @@ package dev.quorumgate.app.wiring;
 import dev.quorumgate.cluster.alarms.AlarmRegistry;
 import dev.quorumgate.cluster.alarms.HeapUsage;
 import dev.quorumgate.cluster.leader.PushAdmission;
+import dev.quorumgate.cluster.leader.QuorumClock;
 import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.jobs.cache.JobCache;
@@ -10,14 +11,17 @@ import dev.quorumgate.http.server.ReadMemoryBudget;
 import java.time.Clock;
 
 /**
- * Holds this node's alarms, heap usage and push admission state. Replication reads this state, and the monitors in
- * {@link NodeAlarms}, which depend on replication, update it. Creating this object first breaks the dependency cycle,
- * at the cost of one late-bound callback. Thread-safe.
+ * Holds this node's alarms, heap usage, quorum clock and push admission state. Replication reads this state, and the
+ * monitors in {@link NodeAlarms}, which depend on replication, update it. Creating this object first breaks the
+ * dependency cycle, at the cost of one late-bound callback. Thread-safe.
  */
 public final class NodeHealthState {
+    private static final long CLOCK_POLL_MILLIS = 50;
+
     private final AlarmRegistry alarmRegistry;
     private final HeapUsage heapUsage;
     private final ReadMemoryBudget readMemoryBudget;
+    private final QuorumClock quorumClock;
     private final PushAdmission pushAdmission;
     private volatile Runnable memberPoller = () -> {};
 
@@ -26,8 +30,9 @@ public final class NodeHealthState {
         alarmRegistry = new AlarmRegistry(clock, this::pollMembers);
         heapUsage = new HeapUsage(heap, config.otlp().senderBytes());
         readMemoryBudget = new ReadMemoryBudget(heap);
+        quorumClock = new QuorumClock(clock, System::nanoTime);
         pushAdmission = new PushAdmission(
-                config.trashBytes(), config.otlp().senderBytes(), heapUsage::toReport, this::pollMembers);
+                config.trashBytes(), config.otlp().senderBytes(), heapUsage::toReport, quorumClock, this::pollMembers);
         heapUsage.register(HeapBudgets.Component.SCRAPE_CACHE, readMemoryBudget.cache()::heapBytes);
         heapUsage.register(HeapBudgets.Component.JOB_CACHE, JobCache.SHARED::heapBytes);
     }
@@ -42,6 +47,18 @@ public final class NodeHealthState {
 
     public ReadMemoryBudget readMemoryBudget() {
         return readMemoryBudget;
+    }
+
+    public QuorumClock quorumClock() {
+        return quorumClock;
+    }
+
+    /** Waits until the quorum clock is settled, which takes a few seconds at most. */
+    public void awaitQuorumClock() throws InterruptedException {
+        while (!quorumClock.isSettled()) {
+            pollMembers();
+            Thread.sleep(CLOCK_POLL_MILLIS);
+        }
     }
 
     public PushAdmission pushAdmission() {

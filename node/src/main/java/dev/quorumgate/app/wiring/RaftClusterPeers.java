@@ -44,9 +44,7 @@ final class RaftClusterPeers implements ClusterPeers {
                 node.divergence().isPresent(),
                 node.fencingState().isFenced(),
                 node.recordedLogFormat(),
-                Duration.between(
-                        Instant.now(),
-                        Instant.EPOCH.plusNanos(node.latestView().position().timeNanos())),
+                Instant.EPOCH.plusNanos(node.latestView().position().timeNanos()),
                 node.tableQuota(),
                 disk.latestReading());
     }

@@ -11,14 +11,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Compares the followers' clocks and the cluster time with the leader's clock, which timestamps all pushes. A single
- * thread updates the monitor, and any thread may read it.
+ * Compares the voters' clocks and the cluster time with the leader's {@link QuorumClock}, which timestamps all pushes. A
+ * single thread updates the monitor, and any thread may read it.
  */
 final class ClockSkewMonitor {
-    private static final Duration TOLERANCE = Duration.ofMillis(500);
-
     /**
-     * How far cluster time may be ahead of the leader's clock. Time synchronization may set a clock back slightly, and
+     * How far cluster time may be ahead of the quorum's time. Time synchronization may set a clock back slightly, and
      * cluster time then pauses for as long.
      */
     private static final Duration AHEAD_MAX = Duration.ofSeconds(5);
@@ -44,40 +42,37 @@ final class ClockSkewMonitor {
     }
 
     /**
-     * Compares a member's clock with the local clock, and updates the member's alarm.
+     * Compares a member's clock with the quorum's time, and updates the member's alarm.
      *
-     * @param requestTime the local time at which the request was sent
+     * @param requestTime the quorum's time at which the request was sent
      * @param memberTime the member's time when it responded
      * @param roundTrip the round-trip time of the request
      */
     void compareMemberClock(String member, Instant requestTime, Instant memberTime, Duration roundTrip) {
         Duration ahead = Duration.between(requestTime.plus(roundTrip.dividedBy(2)), memberTime);
-        boolean isSkewed = ahead.abs().compareTo(TOLERANCE.plus(roundTrip.dividedBy(2))) > 0;
+        boolean isSkewed = ahead.abs().compareTo(QuorumClock.TOLERANCE.plus(roundTrip.dividedBy(2))) > 0;
         int streak = streaks.merge(
                 member, isSkewed ? 1 : -1, (previous, step) -> previous * step > 0 ? previous + step : step);
         if (streak >= STREAK_MIN) {
-            alarms.raise(
-                    Alarm.Kind.CLOCK_SKEW,
-                    member,
-                    "its clock is " + formatSeconds(ahead.abs()) + (ahead.isNegative() ? " behind" : " ahead of")
-                            + " the clock of the leader, " + self
-                            + "; push timestamps come from the leader, so check which clock is right, and synchronize all nodes with NTP");
+            raiseSkewAlarm(member, ahead);
         } else if (streak <= -STREAK_MIN) {
             alarms.clear(Alarm.Kind.CLOCK_SKEW, member);
         }
     }
 
     /**
-     * Raises an alarm if cluster time is too far ahead of the local clock. Cluster time never decreases, so it stands
-     * still after a leader's clock was ahead.
+     * Updates this node's own alarm. Both arguments are relative to the quorum's time. Cluster time never decreases, so
+     * it stands still after the clocks of a quorum were ahead.
      */
-    void compareClusterTime(Duration ahead) {
-        if (ahead.compareTo(AHEAD_MAX) > 0) {
+    void checkLeader(Duration localSkew, Duration clusterTimeAhead) {
+        if (clusterTimeAhead.compareTo(AHEAD_MAX) > 0) {
             alarms.raise(
                     Alarm.Kind.CLOCK_SKEW,
                     self,
-                    "cluster time is " + Quantities.formatShortDuration(ahead)
-                            + " ahead of its clock, so push times do not advance and jobs do not become overdue. If the clock is wrong, correct it. Otherwise wait until the clock catches up, or see 'quorumgate backup rewind --help'");
+                    "cluster time is " + Quantities.formatShortDuration(clusterTimeAhead)
+                            + " ahead of the members' clocks, so push times do not advance and jobs do not become overdue. If the clocks are wrong, correct them. Otherwise wait until they catch up, or see 'quorumgate backup rewind --help'");
+        } else if (!localSkew.isZero()) {
+            raiseSkewAlarm(self, localSkew);
         } else {
             alarms.clear(Alarm.Kind.CLOCK_SKEW, self);
         }
@@ -103,7 +98,16 @@ final class ClockSkewMonitor {
         }
     }
 
-    private static String formatSeconds(Duration duration) {
-        return duration.toSeconds() + "." + duration.toMillisPart() / 100 + " s";
+    private void raiseSkewAlarm(String member, Duration ahead) {
+        alarms.raise(
+                Alarm.Kind.CLOCK_SKEW,
+                member,
+                "its clock is " + formatSkew(ahead.abs()) + (ahead.isNegative() ? " behind" : " ahead of")
+                        + " the time with which the leader, " + self
+                        + ", stamps pushes; check which clock is right, and synchronize all nodes with NTP");
+    }
+
+    private static String formatSkew(Duration duration) {
+        return duration.toMinutes() > 0 ? Quantities.formatShortDuration(duration) : duration.toSeconds() + "." + duration.toMillisPart() / 100 + " s";
     }
 }

@@ -17,20 +17,27 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
- * Acts on the members' status reports: publishes the write limits and, on the leader, checks for clock skew and
- * transfers leadership if necessary. Runs on the {@link ReportPoller} thread.
+ * Acts on the members' status reports: updates the {@link QuorumClock}, publishes the write limits and, on the leader,
+ * checks for clock skew and transfers leadership if necessary. Runs on the {@link ReportPoller} thread.
  */
 public final class LeaderControlLoop implements ReportPoller.Listener {
     private final ClusterPeers peers;
     private final AlarmRegistry alarms;
     private final PushAdmission admission;
+    private final QuorumClock clock;
     private final LongSupplier nanoTime;
     private final ClockSkewMonitor clocks;
     private final LeaderHandover handover;
     private LeaderTerm leaderTerm;
 
     public LeaderControlLoop(
-            ClusterPeers peers, AlarmRegistry alarms, PushAdmission admission, LongSupplier nanoTime, Executor thread) {
+            ClusterPeers peers,
+            AlarmRegistry alarms,
+            PushAdmission admission,
+            QuorumClock clock,
+            LongSupplier nanoTime,
+            Executor thread) {
+        this.clock = clock;
         this.peers = peers;
         this.alarms = alarms;
         this.admission = admission;
@@ -44,6 +51,7 @@ public final class LeaderControlLoop implements ReportPoller.Listener {
     public boolean onStatusUpdate(
             LocalState local, List<MemberStatus> others, Optional<MemberStatus.Response> newResponse) {
         leaderTerm = leaderTerm.advance(local, nanoTime.getAsLong());
+        clock.update(local, others);
         admission.updateLimits(local, localVoterStatus(local.self().name(), local.disk()), others, leaderTerm);
         if (admission.hasEntryLimits()) {
             peers.recordLogFormat();
@@ -51,8 +59,10 @@ public final class LeaderControlLoop implements ReportPoller.Listener {
         List<MemberStatus> followers = others.stream()
                 .filter(other -> local.isLeader() && other.isVoter())
                 .toList();
-        compareClocks(followers, newResponse);
-        clocks.compareClusterTime(local.isLeader() ? local.timeAhead() : Duration.ZERO);
+        Duration localSkew = local.isLeader() ? clock.localSkew() : Duration.ZERO;
+        compareClocks(followers, newResponse, localSkew);
+        clocks.checkLeader(
+                localSkew, local.isLeader() ? Duration.between(clock.instant(), local.clusterTime()) : Duration.ZERO);
         handover.transferIfNeeded(
                 local, alarms.isRaised(Alarm.Kind.CORRUPT, local.self().name()), followers, leaderTerm);
         return admission.pushRejectionReason().isPresent();
@@ -66,7 +76,8 @@ public final class LeaderControlLoop implements ReportPoller.Listener {
         return clocks.isClockInSync(member);
     }
 
-    private void compareClocks(List<MemberStatus> followers, Optional<MemberStatus.Response> newResponse) {
+    private void compareClocks(
+            List<MemberStatus> followers, Optional<MemberStatus.Response> newResponse, Duration localSkew) {
         Set<String> responsive = followers.stream()
                 .filter(leaderTerm::hasRecentReport)
                 .map(follower -> follower.member().name())
@@ -76,7 +87,10 @@ public final class LeaderControlLoop implements ReportPoller.Listener {
             String member = response.report().self().name();
             if (responsive.contains(member)) {
                 clocks.compareMemberClock(
-                        member, response.requestedAt(), response.report().wallClockTime(), response.roundTripTime());
+                        member,
+                        response.requestedAt().minus(localSkew),
+                        response.report().wallClockTime(),
+                        response.roundTripTime());
             }
         });
     }

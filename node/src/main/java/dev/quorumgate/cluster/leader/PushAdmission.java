@@ -22,6 +22,7 @@ public final class PushAdmission implements WriteAdmission {
     private final long trashBytes;
     private final long senderBytes;
     private final Supplier<NodeReport.Heap> localHeap;
+    private final QuorumClock clock;
     private final Runnable pollMembers;
     private volatile WriteLimits limits = WriteLimits.UNKNOWN;
     private volatile LeaderDecision leaderDecision = new LeaderDecision(false, -1, System.nanoTime());
@@ -35,7 +36,13 @@ public final class PushAdmission implements WriteAdmission {
      * @param senderBytes the value of {@code --otlp.sender-memory}
      * @param pollMembers polls the other members for their status reports immediately
      */
-    public PushAdmission(long trashBytes, long senderBytes, Supplier<NodeReport.Heap> localHeap, Runnable pollMembers) {
+    public PushAdmission(
+            long trashBytes,
+            long senderBytes,
+            Supplier<NodeReport.Heap> localHeap,
+            QuorumClock clock,
+            Runnable pollMembers) {
+        this.clock = clock;
         this.senderBytes = senderBytes;
         this.localHeap = localHeap;
         this.trashBytes = trashBytes;
@@ -82,6 +89,11 @@ public final class PushAdmission implements WriteAdmission {
     @Override
     public boolean hasEntryLimits() {
         return limits.entry().isPresent();
+    }
+
+    @Override
+    public boolean isClockSettled() {
+        return clock.isSettled();
     }
 
     @Override

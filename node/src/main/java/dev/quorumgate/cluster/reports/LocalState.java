@@ -5,7 +5,7 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.directory.NodeId;
-import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param leaderTerm the term in which this node is the leader, or 0 if it is not the leader
  * @param followers the other members' replication status, if this node is the leader
  * @param recordedFormat the highest log format of the applied entries
- * @param timeAhead how far the latest entry's timestamp is ahead of this node's clock; usually negative
+ * @param clusterTime the latest timestamp of the applied entries
  * @param quota the table quota recorded in the latest entry
  */
 public record LocalState(
@@ -28,7 +28,7 @@ public record LocalState(
         boolean isDiverged,
         boolean isFenced,
         int recordedFormat,
-        Duration timeAhead,
+        Instant clusterTime,
         TableQuota quota,
         NodeReport.Disk disk) {
     public boolean isLeader() {

@@ -22,6 +22,7 @@ import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Iterator;
 import java.util.List;
@@ -47,6 +48,7 @@ public final class DeletionService {
     private final PushPolicy rules;
     private final DeletionGuards guards;
     private final LongSupplier trashBytesMax;
+    private final InstantSource clock;
 
     /**
      * The result of a dry run: the groups that would be deleted, limited to those that the client may scrape.
@@ -61,13 +63,19 @@ public final class DeletionService {
      * @param rules the push settings used to validate restored groups
      * @param adminApiEnabled true if clients other than operators may delete all groups through a search
      * @param trashBytesMax supplies the trash capacity that would apply if this node were the leader
+     * @param clock the cluster's time, which decides what the trash still holds
      */
     public DeletionService(
-            CommandAppender appender, PushPolicy rules, boolean adminApiEnabled, LongSupplier trashBytesMax) {
+            CommandAppender appender,
+            PushPolicy rules,
+            boolean adminApiEnabled,
+            LongSupplier trashBytesMax,
+            InstantSource clock) {
         this.appender = appender;
         this.rules = rules;
         this.guards = new DeletionGuards(adminApiEnabled);
         this.trashBytesMax = trashBytesMax;
+        this.clock = clock;
     }
 
     /** Returns the trash capacity that would currently apply if this node were the leader. */
@@ -273,9 +281,9 @@ public final class DeletionService {
     }
 
     /** Returns the restorable groups and series in the trash that match the query. */
-    public static TrashQuery.Result findInTrash(StateView view, TrashQuery query) {
+    public TrashQuery.Result findInTrash(StateView view, TrashQuery query) {
         try {
-            return query.find(view, Instant.now());
+            return query.find(view, clock.instant());
         } catch (SelectorTooExpensiveException e) {
             throw RequestException.invalidParameter(SearchQuery.PARAMETER, String.valueOf(e.getMessage()));
         }

@@ -30,8 +30,8 @@ public final class TrashRoutesV2 {
                 TrashQuery.of(QueryParameters.of(ctx, SearchQuery.PARAMETER, TrashQuery.DELETION, TrashQuery.MAX_AGE));
         ctx.future(() -> reads.respond(
                 ctx,
-                (view, out) -> JsonResponse.stream(
-                        ctx, TrashV2.buildDeletionList(DeletionService.findInTrash(view, query)), out)));
+                (view, out) ->
+                        JsonResponse.stream(ctx, TrashV2.buildDeletionList(deletions.findInTrash(view, query)), out)));
     }
 
     public void restore(Context ctx) throws InvalidParameterException {

@@ -13,6 +13,7 @@ import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -127,7 +128,7 @@ class LeaderMonitorTest {
                             false,
                             isFenced,
                             0,
-                            Duration.ZERO,
+                            Instant.EPOCH,
                             TableQuota.UNLIMITED,
                             disk),
                     reports.memberReports.snapshot(members, SELF));

@@ -30,7 +30,7 @@ class ClockSkewMonitorTest {
         assertThat(registry.activeAlarms()).singleElement().satisfies(alarm -> {
             assertThat(alarm.kind()).isEqualTo(Alarm.Kind.CLOCK_SKEW);
             assertThat(alarm.member()).isEqualTo("n2");
-            assertThat(alarm.detail()).startsWith("its clock is 2.3 s ahead of the clock of the leader, n1;");
+            assertThat(alarm.detail()).startsWith("its clock is 2.3 s ahead of the time with which the leader, n1,");
         });
         assertThat(monitor.isClockInSync("n2")).isFalse();
         assertThat(monitor.isClockInSync("n3")).isTrue();
@@ -42,8 +42,8 @@ class ClockSkewMonitorTest {
         reportSkew("n2", -100, SHORT_ROUND_TRIP, 2);
         assertThat(registry.activeAlarms())
                 .singleElement()
-                .satisfies(alarm ->
-                        assertThat(alarm.detail()).startsWith("its clock is 0.7 s behind the clock of the leader, n1"));
+                .satisfies(alarm -> assertThat(alarm.detail())
+                        .startsWith("its clock is 0.7 s behind the time with which the leader, n1"));
 
         reportSkew("n2", -100, SHORT_ROUND_TRIP, 1);
 

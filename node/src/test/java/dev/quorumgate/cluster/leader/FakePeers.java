@@ -9,6 +9,7 @@ import dev.quorumgate.cluster.reports.LocalState;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,7 +29,7 @@ final class FakePeers implements ClusterPeers {
     boolean isDiverged;
     int recordedFormat;
     TableQuota quota = TableQuota.UNLIMITED;
-    Duration timeAhead = Duration.ZERO;
+    Instant clusterTime = Instant.EPOCH;
     int formatRecordings;
 
     @Override
@@ -43,7 +44,7 @@ final class FakePeers implements ClusterPeers {
                 isDiverged,
                 false,
                 recordedFormat,
-                timeAhead,
+                clusterTime,
                 quota,
                 SampleReport.of("n1").build().disk());
     }

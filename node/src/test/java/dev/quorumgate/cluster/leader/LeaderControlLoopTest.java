@@ -17,8 +17,11 @@ import dev.quorumgate.storage.directory.NodeId;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.ZoneOffset;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
@@ -35,18 +38,26 @@ class LeaderControlLoopTest {
     private static final long SMALL_HEAP = 1L << 27;
     private static final long TABLE_BYTES = 1L << 30;
 
-    private final Clock clock = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
+    private long nanos;
+    private Duration localSkew = Duration.ZERO;
+    private final InstantSource wallClock = () -> Instant.EPOCH.plusNanos(nanos).plus(localSkew);
+    private final Clock clock = wallClock.withZone(ZoneOffset.UTC);
+    private final QuorumClock quorumClock = new QuorumClock(clock, () -> nanos);
+    private final Map<String, Duration> memberSkews = new HashMap<>();
     private final FakePeers peers = new FakePeers();
     private final AlarmRegistry registry = new AlarmRegistry(clock, () -> {});
     private final PushAdmission admission = new PushAdmission(
-            TABLE_BYTES, TABLE_BYTES, () -> new NodeReport.Heap(new HeapBudgets(HEAP), 0, false), () -> {});
+            TABLE_BYTES,
+            TABLE_BYTES,
+            () -> new NodeReport.Heap(new HeapBudgets(HEAP), 0, false),
+            quorumClock,
+            () -> {});
     private final SampleReport n2 = sampleReport("n2");
     private final SampleReport n3 = sampleReport("n3");
     private final SampleReport n4 = sampleReport("n4");
-    private long nanos;
     private final MemberReports reports = new MemberReports(() -> nanos);
     private final LeaderControlLoop controlLoop =
-            new LeaderControlLoop(peers, registry, admission, () -> nanos, Runnable::run);
+            new LeaderControlLoop(peers, registry, admission, quorumClock, () -> nanos, Runnable::run);
     private final ReportPoller poller = new ReportPoller(peers, reports, controlLoop, clock, Runnable::run);
 
     @Test
@@ -261,8 +272,8 @@ class LeaderControlLoopTest {
 
     @Test
     void leaderChecksVoterClocksOncePerResponse() {
-        Instant ahead = Instant.ofEpochSecond(5);
-        runRounds(2, n2.clock(ahead), n3, n4.clock(ahead));
+        memberSkews.putAll(Map.of("n2", Duration.ofSeconds(5), "n4", Duration.ofSeconds(5)));
+        runRounds(2, n2, n3, n4);
         assertThat(registry.activeAlarms()).isEmpty();
         runRounds(1, n2, n3, n4);
         assertThat(registry.activeAlarms())
@@ -275,13 +286,32 @@ class LeaderControlLoopTest {
     }
 
     @Test
+    void leaderWithWrongClockRaisesAlarmAboutItself() {
+        runRounds(1, n2, n3);
+        localSkew = Duration.ofSeconds(-30);
+        assertThat(admission.isClockSettled()).isFalse();
+
+        runRounds(5, n2, n3);
+        assertThat(admission.isClockSettled()).isTrue();
+        assertThat(registry.activeAlarms()).singleElement().satisfies(alarm -> {
+            assertThat(alarm.member()).isEqualTo("n1");
+            assertThat(alarm.detail()).startsWith("its clock is 30.0 s behind");
+        });
+
+        localSkew = Duration.ZERO;
+        runRounds(1, n2, n3);
+        assertThat(registry.activeAlarms()).isEmpty();
+    }
+
+    @Test
     void leaderRaisesClockSkewAlarmWhileClusterTimeIsAhead() {
-        peers.timeAhead = Duration.ofSeconds(2);
-        runRounds(1);
+        runRounds(1, n2, n3);
+        peers.clusterTime = clock.instant().plusSeconds(3);
+        runRounds(1, n2, n3);
         assertThat(registry.activeAlarms()).isEmpty();
 
-        peers.timeAhead = Duration.ofDays(30);
-        runRounds(1);
+        peers.clusterTime = clock.instant().plus(Duration.ofDays(30));
+        runRounds(1, n2, n3);
         assertThat(registry.activeAlarms())
                 .extracting(Alarm::kind, Alarm::member)
                 .containsExactly(tuple(Alarm.Kind.CLOCK_SKEW, "n1"));
@@ -358,10 +388,13 @@ class LeaderControlLoopTest {
     }
 
     /** Completes the requests to the responding members, and fails the remaining requests with a timeout. */
-    private static void respond(List<FakePeers.Request> requests, SampleReport... responding) {
+    private void respond(List<FakePeers.Request> requests, SampleReport... responding) {
         for (FakePeers.Request request : requests) {
             Stream.of(responding)
-                    .map(SampleReport::build)
+                    .map(sample -> sample.clock(Instant.EPOCH
+                                    .plusNanos(nanos)
+                                    .plus(memberSkews.getOrDefault(request.member(), Duration.ZERO)))
+                            .build())
                     .filter(report -> report.self().name().equals(request.member()))
                     .findAny()
                     .ifPresentOrElse(

@@ -17,6 +17,11 @@ public class AllowAllAdmission implements WriteAdmission {
     }
 
     @Override
+    public boolean isClockSettled() {
+        return true;
+    }
+
+    @Override
     public int commonFormat() {
         return Integer.MAX_VALUE;
     }

@@ -64,6 +64,7 @@ class RaftNodeTest {
     private final List<String> faults = new CopyOnWriteArrayList<>();
     private volatile Optional<String> noSpace = Optional.empty();
     private volatile boolean hasMemberLimits = true;
+    private volatile boolean isClockSettled = true;
     private RaftNode node;
     private Instant now = Instant.ofEpochSecond(1_000_000);
 
@@ -103,6 +104,16 @@ class RaftNodeTest {
         assertThat(push.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
         hasMemberLimits = false;
         assertThat(node.appendBarrier().get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isPositive();
+    }
+
+    @Test
+    void holdsPushUntilClockIsSettled() throws Exception {
+        isClockSettled = false;
+        CompletableFuture<Outcome> push = node.commandLog().append(TestPushes.put(TestPushes.key("a")));
+        await().during(Duration.ofMillis(500)).until(() -> !push.isDone());
+
+        isClockSettled = true;
+        assertThat(push.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
     }
 
     @Test
@@ -437,6 +448,11 @@ class RaftNodeTest {
                     @Override
                     public boolean hasEntryLimits() {
                         return hasMemberLimits;
+                    }
+
+                    @Override
+                    public boolean isClockSettled() {
+                        return isClockSettled;
                     }
                 },
                 unloaded -> {},

@@ -4,6 +4,7 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /** Sets the wall clock of running nodes 30 days ahead, with a preloaded library. Needs a C compiler. */
@@ -11,14 +12,19 @@ public final class WrongClock {
     private final Path library;
     private final Path controlFile;
 
-    private WrongClock(Path library) {
+    private WrongClock(Path library, String name) {
         this.library = library;
-        this.controlFile = library.resolveSibling("ahead");
+        this.controlFile = library.resolveSibling(name);
     }
 
     /** Compiles the library, or skips the test if there is no C compiler. The clock is correct at first. */
     public static WrongClock create(TestRun run) throws IOException, InterruptedException {
-        return new WrongClock(PreloadedLibrary.compile(run, "wrong-clock"));
+        return new WrongClock(PreloadedLibrary.compile(run, "wrong-clock"), "ahead");
+    }
+
+    /** Returns a clock for another machine, which is set independently of this one. */
+    public WrongClock forMachine(String name) {
+        return new WrongClock(library, "ahead-" + name);
     }
 
     /** Returns the command prefix that makes a node use this clock. */
@@ -26,8 +32,9 @@ public final class WrongClock {
         return List.of("env", "LD_PRELOAD=" + library, "CLOCK_AHEAD=" + controlFile);
     }
 
+    /** Sets the clock another 30 days ahead. */
     public void setAhead() throws IOException {
-        Files.createFile(controlFile);
+        Files.write(controlFile, new byte[1], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
     }
 
     public void correct() throws IOException {

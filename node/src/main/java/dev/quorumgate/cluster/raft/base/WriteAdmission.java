@@ -13,6 +13,9 @@ public interface WriteAdmission {
     /** Returns whether the other members' entry size limits are known. A new leader must first request them. */
     boolean hasEntryLimits();
 
+    /** Returns whether the time for an entry is known. After a start or a suspend, a quorum must first confirm it. */
+    boolean isClockSettled();
+
     /**
      * Returns the highest log format that all members can read, or 0 if the format is unknown or this node is not the
      * leader.

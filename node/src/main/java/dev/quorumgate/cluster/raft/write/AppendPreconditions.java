@@ -55,6 +55,9 @@ public final class AppendPreconditions {
             return Optional.of(new ProposeResult.NotAppended("the leader was paused and has just resumed"));
         }
         return checkMembersCanStore(batch)
+                .or(() -> admission.isClockSettled()
+                        ? Optional.empty()
+                        : Optional.of(new ProposeResult.NotAppended("the leader is waiting for a quorum's clocks")))
                 .or(() -> admission
                         .pushRejectionReason()
                         .filter(reason -> storesData(batch))
