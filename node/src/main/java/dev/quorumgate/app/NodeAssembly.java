@@ -190,7 +190,9 @@ final class NodeAssembly implements Closeable {
         this.quorumClock = healthState.quorumClock().withZone(ZoneOffset.UTC);
         parseBudget.limitBorrowing(healthState.heapUsage()::freeBytes);
         this.pushSettings = PushSettings.of(config.push(), config.limits(), config.otlp());
-        this.rulesFile = config.rulesFile().map(RulesFile::new);
+        HeapUsage usage = healthState.heapUsage();
+        this.rulesFile = config.rulesFile()
+                .map(path -> new RulesFile(path, () -> usage.rulesBudget("this node"), usage::storedRules));
     }
 
     /**

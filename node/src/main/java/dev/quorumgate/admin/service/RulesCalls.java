@@ -4,6 +4,7 @@ import dev.quorumgate.admin.service.DiagnoseCalls.MemberAuthConfigs;
 import dev.quorumgate.admin.service.base.CallDeadline;
 import dev.quorumgate.admin.service.base.MemberPoll;
 import dev.quorumgate.admin.service.base.OperatorIdentity;
+import dev.quorumgate.cluster.alarms.RulesSizeEstimator;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.UnsafeOperationException;
@@ -19,6 +20,7 @@ import dev.quorumgate.gateway.rules.Omission;
 import dev.quorumgate.gateway.rules.RuleWarnings;
 import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.gateway.rules.RulesPreview;
+import dev.quorumgate.gateway.rules.RulesTooLargeException;
 import dev.quorumgate.gateway.rules.UnmonitoredJobs;
 import dev.quorumgate.gateway.schedule.CronSchedule;
 import dev.quorumgate.gateway.schedule.Schedule;
@@ -99,9 +101,15 @@ final class RulesCalls {
         }
         try {
             Client client = OperatorIdentity.currentClient();
-            Rules rules = RulesParser.parse(request.getText());
+            Rules rules = parse(request.getText());
             return addNextRuns(rules, apply(rules, request, expectedVersion, client, deadline))
                     .build();
+        } catch (RulesTooLargeException e) {
+            throw new UnsafeOperationException(
+                    "nothing was changed, because " + e.getMessage(),
+                    Optional.empty(),
+                    RulesTooLargeException.REMEDY,
+                    false);
         } catch (InvalidRulesException e) {
             return ApplyRulesReply.newBuilder()
                     .addAllMistakes(String.valueOf(e.getMessage()).lines().toList())
@@ -115,6 +123,17 @@ final class RulesCalls {
         }
     }
 
+    /** The stored text is accepted even if it exceeds the budget, because it changes nothing. */
+    private Rules parse(String text) throws InvalidRulesException {
+        try {
+            return RulesParser.parse(text, admin.rulesBudget());
+        } catch (RulesTooLargeException e) {
+            return Optional.of(reader.latestView().rules().document())
+                    .filter(stored -> stored.text().equals(text))
+                    .orElseThrow(() -> e);
+        }
+    }
+
     private Optional<String> findGoverningFile(CallDeadline deadline, Duration timeout) {
         return MemberPoll.collectReports(
                         admin,
@@ -125,6 +144,7 @@ final class RulesCalls {
 
     /** Applies the content of {@code --rules.file}, and returns the warnings. */
     List<String> applyFile(Rules rules, long version, Client client, CallDeadline deadline) throws Exception {
+        RulesTooLargeException.throwIfExceeded(RulesSizeEstimator.estimateBytes(rules), admin.rulesBudget());
         return apply(rules, ApplyRulesRequest.getDefaultInstance(), OptionalLong.of(version), client, deadline)
                 .getWarningsList();
     }

@@ -18,6 +18,7 @@ import dev.quorumgate.cluster.leader.QuorumClock;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ForeignMembership;
 import dev.quorumgate.cluster.model.HeapBudgets;
+import dev.quorumgate.cluster.model.HeapBudgets.RulesBudget;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
@@ -28,6 +29,7 @@ import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
 import dev.quorumgate.cluster.reports.ClusterPeers;
 import dev.quorumgate.cluster.reports.MemberReports;
+import dev.quorumgate.cluster.reports.MemberStatus;
 import dev.quorumgate.cluster.reports.ReportPoller;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
@@ -173,6 +175,21 @@ public final class NodeAlarms implements PeerNotifications {
 
     NodeReport.Heap heapReport() {
         return heapUsage.toReport();
+    }
+
+    /** For a member that has not responded since this node started, the log's quota reveals the smallest heap. */
+    RulesBudget smallestRulesBudget() {
+        RulesBudget smallest = heapUsage.rulesBudget(nodeName);
+        for (MemberStatus other : reports.snapshot(node.configuration(), node.id())) {
+            long heapBytes = other.lastResponse()
+                    .map(response -> response.report().heap().budgets().heapBytes())
+                    .orElseGet(() -> HeapBudgets.heapBytesOf(node.tableQuota()));
+            if (heapBytes < smallest.heapBytes()) {
+                smallest = new RulesBudget(
+                        other.member().name(), heapBytes, smallest.dataBytes(), smallest.storedRulesBytes());
+            }
+        }
+        return smallest;
     }
 
     /**

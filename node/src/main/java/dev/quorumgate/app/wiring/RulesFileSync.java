@@ -10,6 +10,7 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.audit.AuditLog;
 import dev.quorumgate.gateway.rules.RulesFile;
+import dev.quorumgate.gateway.rules.RulesTooLargeException;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
@@ -42,7 +43,7 @@ public final class RulesFileSync {
     /** How long a follower leaves a change to the leader, so that the audit log has it only once. */
     static final Duration FOLLOWER_DELAY = Duration.ofSeconds(3);
 
-    /** How often rejected rules are tried again, because their totals may be gone by then. A try reads all groups. */
+    /** How often rejected rules are tried again, because totals or heaps may have changed. A try reads all groups. */
     static final Duration REJECTION_RETRY_DELAY = Duration.ofSeconds(30);
 
     private static final Logger logger = LoggerFactory.getLogger(RulesFileSync.class);
@@ -123,13 +124,11 @@ public final class RulesFileSync {
                     .apply(content.rules(), version, actor)
                     .forEach(warning ->
                             AuditLog.write(actor, new AuditLog.Action("rules", warning), AuditLog.WARNING, 0));
-        } catch (OmissionException e) {
+        } catch (OmissionException | RulesTooLargeException e) {
             if (rejection == null) {
                 difference = null; // so that the reason is logged
             }
-            // The file is valid, but may be too new for a member. Such an error can quote the rules.
-            recordDifference(
-                    "applying it has failed" + (e instanceof OmissionException ? ": " : "\n  ") + e.getMessage(), true);
+            recordDifference("applying it has failed: " + e.getMessage(), true);
             rejection = new Rejection(content.hash(), version, nanoTime.getAsLong());
         }
     }

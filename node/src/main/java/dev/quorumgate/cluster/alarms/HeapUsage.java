@@ -1,9 +1,11 @@
 package dev.quorumgate.cluster.alarms;
 
 import dev.quorumgate.cluster.model.HeapBudgets;
+import dev.quorumgate.cluster.model.HeapBudgets.RulesBudget;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.common.text.ByteCount;
 import dev.quorumgate.state.command.TableQuota;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,6 +34,8 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
     private long storeBytesAtScan;
     private long seriesAtScan;
     private long scanNanos;
+    private long rulesBytes;
+    private long estimatedRulesHash = Rules.NONE.hash();
 
     /**
      * The heap usage and budget of one component.
@@ -57,7 +61,7 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
         // Measuring the groups takes a scan, and matters only once the senders are about to borrow memory.
         boolean mayBorrow =
                 latestView.get().history().senders().bytes() > quota.get().senderBytes() / 2;
-        return new NodeReport.Heap(budgets, mayBorrow ? recentStoreBytes() : 0, isUnderPressure);
+        return new NodeReport.Heap(budgets, mayBorrow ? recentStoreBytes() + rulesBytes() : 0, isUnderPressure);
     }
 
     public void register(HeapBudgets.Component component, LongSupplier usedBytes) {
@@ -96,12 +100,13 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
     }
 
     /**
-     * Returns the heap usage of the groups, followed by that of the other components. Measuring the groups iterates
-     * over all of them.
+     * Returns the heap usage of the groups and the rules, followed by that of the other components. Measuring the groups
+     * iterates over all of them.
      */
     public List<ComponentUsage> componentUsages() {
         List<ComponentUsage> usages = new ArrayList<>();
         usages.add(new ComponentUsage("groups", "groups", this::storeBytes, budgets.groupBytes()));
+        usages.add(new ComponentUsage("rules", "rules", this::rulesBytes, budgets.rulesBytesMax(0)));
         usageByComponent.forEach((component, used) ->
                 usages.add(new ComponentUsage(component.label(), component.displayName(), used, budgetOf(component))));
         return usages;
@@ -128,13 +133,30 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
 
     /** Returns the estimated memory that neither the node itself nor the replicated state needs. */
     public long freeBytes() {
+        return budgets.heapBytes() - HeapBudgets.BASE_BYTES - dataBytes() - rulesBytes();
+    }
+
+    /** Returns this node's budget for new rules. */
+    public RulesBudget rulesBudget(String nodeName) {
+        return new RulesBudget(nodeName, budgets.heapBytes(), dataBytes(), rulesBytes());
+    }
+
+    public Rules storedRules() {
+        return latestView.get().rules().document();
+    }
+
+    private long dataBytes() {
         TableQuota tables = latestView.get().history().usedQuota();
-        return budgets.heapBytes()
-                - HeapBudgets.BASE_BYTES
-                - recentStoreBytes()
-                - tables.trashBytes()
-                - tables.senderBytes()
-                - tables.keys() * HeapBudgets.KEY_BYTES;
+        return recentStoreBytes() + tables.trashBytes() + tables.senderBytes() + tables.keys() * HeapBudgets.KEY_BYTES;
+    }
+
+    private synchronized long rulesBytes() {
+        Rules rules = storedRules();
+        if (rules.hash() != estimatedRulesHash) {
+            rulesBytes = RulesSizeEstimator.estimateBytes(rules);
+            estimatedRulesHash = rules.hash();
+        }
+        return rulesBytes;
     }
 
     /** Spares frequent large pushes a scan of all groups, as long as they add few series. */

@@ -108,6 +108,8 @@ final class ClockSkewMonitor {
     }
 
     private static String formatSkew(Duration duration) {
-        return duration.toMinutes() > 0 ? Quantities.formatShortDuration(duration) : duration.toSeconds() + "." + duration.toMillisPart() / 100 + " s";
+        return duration.toMinutes() > 0
+                ? Quantities.formatShortDuration(duration)
+                : duration.toSeconds() + "." + duration.toMillisPart() / 100 + " s";
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.model;
 
+import dev.quorumgate.cluster.model.HeapBudgets.RulesBudget;
 import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
 import java.time.Duration;
@@ -26,6 +27,9 @@ public interface ClusterAdmin {
     ClusterConfiguration configuration();
 
     NodeReport localReport();
+
+    /** Returns the budget for new rules on the member with the smallest heap, even if that member is down. */
+    RulesBudget rulesBudget();
 
     /**
      * Fetches the status report of a member, which may be this node. The member responds once it has applied the given

@@ -1,5 +1,7 @@
 package dev.quorumgate.cluster.model;
 
+import com.google.common.math.LongMath;
+import dev.quorumgate.common.text.ByteCount;
 import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.view.IdempotencyKeys;
@@ -7,9 +9,9 @@ import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
- * Divides a node's heap among all components that can grow; the groups get the remainder. Each component enforces its
- * own budget: requests wait or are rejected, and the replicated tables (trash, OTLP senders and idempotency keys) evict
- * their oldest rows.
+ * Divides a node's heap among all components that can grow; the groups and the {@linkplain RulesBudget rules} share
+ * the remainder. Each component enforces its own budget: requests wait or are rejected, and the replicated tables
+ * (trash, OTLP senders and idempotency keys) evict their oldest rows.
  *
  * @param heapBytes the maximum heap size
  */
@@ -19,6 +21,9 @@ public record HeapBudgets(long heapBytes) {
 
     /** The heap usage of one idempotency key, including both of its indexes. */
     public static final int KEY_BYTES = 128;
+
+    /** A change holds the old rules, and the new ones as parsed, as a log entry, as its message and as decoded. */
+    private static final int RULES_COPIES = 5;
 
     /** The default of {@code --otlp.sender-memory}. */
     private static final long DEFAULT_SENDER_BYTES = 16L << 20;
@@ -95,6 +100,36 @@ public record HeapBudgets(long heapBytes) {
         }
     }
 
+    /**
+     * The heap that a member can spare for rules. Rules get only as much as lets them be changed again, and share the heap
+     * with the groups. The budget limits changes only: stored rules always load.
+     *
+     * @param dataBytes the heap usage of the groups and the replicated tables
+     */
+    public record RulesBudget(String member, long heapBytes, long dataBytes, long storedRulesBytes) {
+        public static final RulesBudget UNLIMITED = new RulesBudget("", Long.MAX_VALUE, 0, 0);
+
+        /** Returns the largest estimated size that new rules may have. */
+        public long bytesMax() {
+            return new HeapBudgets(heapBytes).rulesBytesMax(dataBytes);
+        }
+
+        /** Returns the budget that remains if the stored rules count as data, however large they are. */
+        public RulesBudget besideStoredRules() {
+            return new RulesBudget(member, heapBytes, dataBytes + storedRulesBytes, 0);
+        }
+
+        /** Names the heap that rules of the given size need. */
+        public String describeShortage(long rulesBytes) {
+            long needed = BASE_BYTES + dataBytes + RULES_COPIES * rulesBytes;
+            // The usable heap is a few percent smaller than -Xmx.
+            long neededMib = ((needed + needed / 16) >> 20) + 1;
+            return "the rules need a heap of about " + neededMib + " MiB"
+                    + (dataBytes < 1 << 20 ? "" : ", including " + ByteCount.format(dataBytes) + " for the stored data")
+                    + ", and " + member + " has " + (heapBytes >> 20) + " MiB";
+        }
+    }
+
     public static HeapBudgets ofThisProcess() {
         return new HeapBudgets(Runtime.getRuntime().maxMemory());
     }
@@ -113,6 +148,14 @@ public record HeapBudgets(long heapBytes) {
                 .mapToLong(this::budgetOf)
                 .sum();
         return Math.max(0, heapBytes - BASE_BYTES - reservedBytes);
+    }
+
+    /**
+     * Returns the largest size of new rules beside the given groups and tables. Even a full heap spares an eighth for a
+     * change, because a new TTL or limit may be the remedy.
+     */
+    public long rulesBytesMax(long dataBytes) {
+        return Math.max(heapBytes - BASE_BYTES - dataBytes, heapBytes / 8) / RULES_COPIES;
     }
 
     /**
@@ -147,6 +190,11 @@ public record HeapBudgets(long heapBytes) {
         return 2 * quota.trashBytes();
     }
 
+    /** Returns the heap of the member that set the given quota, or less if that member was under memory pressure. */
+    public static long heapBytesOf(TableQuota quota) {
+        return LongMath.saturatedMultiply(quota.trashBytes() / Component.TRASH.weight, TOTAL_WEIGHT);
+    }
+
     /**
      * Returns the memory limit for OTLP senders, given the value of {@code --otlp.sender-memory}. A value above the
      * default takes memory from the groups.
@@ -159,7 +207,7 @@ public record HeapBudgets(long heapBytes) {
      * Returns the quota for the trash, OTLP senders and idempotency keys.
      *
      * @param senderFlagBytes the value of {@code --otlp.sender-memory}
-     * @param groupBytes the heap usage of the groups, which live senders cannot borrow
+     * @param groupBytes the heap usage of the groups and the rules, which live senders cannot borrow
      * @param isUnderPressure true if the heap is so full that pushes are about to be rejected
      */
     public TableQuota tableQuota(long senderFlagBytes, long groupBytes, boolean isUnderPressure) {

@@ -6,10 +6,15 @@ import java.util.Optional;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.NodeEvent;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.Parser;
+import org.yaml.snakeyaml.parser.ParserImpl;
 import org.yaml.snakeyaml.reader.ReaderException;
+import org.yaml.snakeyaml.reader.StreamReader;
 
 /**
  * Parses YAML 1.1, as the Pushgateway does, into nodes with source positions. Never instantiates objects from tags.
@@ -22,6 +27,10 @@ public final class YamlFile {
     private static final int NESTING_MAX = 20;
     private static final int VALUES_MAX = 50_000;
     private static final int REPEATED_SIZE_MAX = 256 << 10;
+
+    // Measured. The position of a node retains the text around it.
+    private static final int VALUE_BYTES = 150;
+    private static final int CHARACTER_BYTES = 3;
 
     private YamlFile() {}
 
@@ -71,6 +80,25 @@ public final class YamlFile {
             errors.add(SourcePosition.startOf(file), "this is not valid YAML: it is too large or nested too deeply");
         }
         return Optional.empty();
+    }
+
+    /**
+     * Estimates the memory that {@link #parseRoot} needs for a document, without building its nodes. Like that method,
+     * stops at a syntax error, or after the given number of keys and values.
+     */
+    public static long estimateParsedBytes(String text, int valuesMax) {
+        LoaderOptions options = new LoaderOptions();
+        options.setCodePointLimit(Integer.MAX_VALUE);
+        Parser parser = new ParserImpl(new StreamReader(text), options);
+        long values = 0;
+        try {
+            while (values < valuesMax && !parser.checkEvent(Event.ID.StreamEnd)) {
+                values += parser.getEvent() instanceof NodeEvent ? 1 : 0;
+            }
+        } catch (YAMLException e) {
+            // parseRoot reports the error
+        }
+        return values * VALUE_BYTES + (long) text.length() * CHARACTER_BYTES;
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.rules;
 
 import com.google.common.hash.Hashing;
+import dev.quorumgate.cluster.model.HeapBudgets.RulesBudget;
 import dev.quorumgate.state.rules.Rules;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,10 +33,20 @@ public final class RulesFile {
     }
 
     /** The result of one read, of which exactly one part is present. */
-    private record Reading(Optional<String> text, Optional<String> error) {}
+    private record Reading(Optional<String> text, Optional<String> error) {
+        boolean hasTextOf(Rules rules) {
+            return text.filter(rules.text()::equals).isPresent();
+        }
+    }
 
     private final Path path;
+    private final Supplier<RulesBudget> budget;
+    private final Supplier<Rules> storedRules;
     private @Nullable Reading latest;
+
+    /** The budget that the latest content has exceeded, or 0. */
+    private long exceededBytes;
+
     private long changedAtNanos;
     private boolean isSettled;
     private long readAtNanos;
@@ -45,7 +57,19 @@ public final class RulesFile {
     private volatile Optional<String> problem = Optional.empty();
     private volatile Rules lastValidRules = Rules.NONE;
 
+    /** Creates an instance for a process that only checks the file, and does not know the node's heap. */
     public RulesFile(Path path) {
+        this(path, () -> RulesBudget.UNLIMITED, () -> Rules.NONE);
+    }
+
+    /**
+     * Creates a node's instance.
+     *
+     * @param storedRules the cluster's rules. A file with the same text shares them, and so needs no budget
+     */
+    public RulesFile(Path path, Supplier<RulesBudget> budget, Supplier<Rules> storedRules) {
+        this.budget = budget;
+        this.storedRules = storedRules;
         this.path = path.toAbsolutePath();
     }
 
@@ -75,6 +99,10 @@ public final class RulesFile {
 
     /** Reads the file by its path, which follows the symbolic links that Kubernetes swaps. */
     public void poll(long nowNanos) {
+        Rules stored = storedRules.get();
+        if (isSettled && latest != null && latest.hasTextOf(stored)) {
+            accept(stored);
+        }
         Map<Path, Map<String, Object>> attributes = readAttributes();
         if (isSettled && attributes.equals(attributesAtRead) && nowNanos - readAtNanos < REREAD_PERIOD.toNanos()) {
             return;
@@ -87,16 +115,28 @@ public final class RulesFile {
             latest = reading;
             changedAtNanos = nowNanos;
             isSettled = false;
-        } else if (!isSettled && nowNanos - changedAtNanos >= SETTLE_TIME.toNanos()) {
+        } else if (isSettled ? hasGainedRoom() : nowNanos - changedAtNanos >= SETTLE_TIME.toNanos()) {
             isSettled = true;
             try {
-                lastValidRules = parse(reading);
-                problem = Optional.empty();
-                content = Optional.of(new Content(lastValidRules, hash(lastValidRules.text())));
+                accept(parse(reading));
             } catch (IOException e) {
                 problem = Optional.of(String.valueOf(e.getMessage()));
                 content = Optional.empty();
             }
+        }
+    }
+
+    private boolean hasGainedRoom() {
+        return exceededBytes > 0 && budget.get().bytesMax() > exceededBytes + exceededBytes / 100;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // an equal copy is replaced, to free its memory
+    private void accept(Rules rules) {
+        if (content.filter(current -> current.rules == rules).isEmpty()) {
+            lastValidRules = rules;
+            exceededBytes = 0;
+            problem = Optional.empty();
+            content = Optional.of(new Content(rules, hash(rules.text())));
         }
     }
 
@@ -142,11 +182,19 @@ public final class RulesFile {
     }
 
     private Rules parse(Reading reading) throws IOException {
-        if (reading.text.filter(lastValidRules.text()::equals).isPresent()) {
-            return lastValidRules; // as at the first poll after the start
+        exceededBytes = 0;
+        for (Rules known : List.of(storedRules.get(), lastValidRules)) {
+            if (reading.hasTextOf(known)) {
+                return known; // as at the first poll after the start
+            }
         }
         try {
-            return RulesParser.parse(reading.text.orElseThrow(() -> new IOException(reading.error.orElseThrow())));
+            return RulesParser.parse(
+                    reading.text.orElseThrow(() -> new IOException(reading.error.orElseThrow())), budget.get());
+        } catch (RulesTooLargeException e) {
+            exceededBytes = budget.get().bytesMax();
+            throw new IOException(
+                    "--rules.file: '" + path + "': " + e.getMessage() + "; " + RulesTooLargeException.REMEDY, e);
         } catch (InvalidRulesException e) {
             throw new IOException(
                     String.valueOf(e.getMessage())

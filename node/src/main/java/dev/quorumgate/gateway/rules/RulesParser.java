@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.rules;
 
+import dev.quorumgate.cluster.alarms.RulesSizeEstimator;
+import dev.quorumgate.cluster.model.HeapBudgets.RulesBudget;
 import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.yaml.BoundedYamlParser;
 import dev.quorumgate.common.yaml.SourcePosition;
@@ -37,35 +39,55 @@ public final class RulesParser {
     private static final int CANDIDATES_MAX = 1000;
     private static final int PROGRAM_SIZE_MAX = 5000;
 
+    /** The YAML nodes of a file and the rules so far may take this multiple of the budget, which leaves a margin. */
+    private static final int PARSING_COPIES = 4;
+
     private static final int ERRORS_MAX = 50;
     private static final String RULES = "rules";
     private static final String ACCESS = "access";
 
-    /** The rules or the grants of all files so far. */
-    private record Entries<T>(String key, int countMax, List<T> values, List<SourceLines.Line> lines) {
-        Entries(String key, int countMax) {
-            this(key, countMax, new ArrayList<>(), new ArrayList<>());
+    /** The rules or the grants of all files so far. Beyond the heap budget, only their lines are kept. */
+    private record Entries<T>(
+            String key, int countMax, ToLongFunction<T> size, List<T> values, List<SourceLines.Line> lines) {
+        Entries(String key, int countMax, ToLongFunction<T> size) {
+            this(key, countMax, size, new ArrayList<>(), new ArrayList<>());
         }
     }
 
     private final BoundedYamlParser.Budget budget = new BoundedYamlParser.Budget(VALUES_MAX, REPEATED_SIZE_MAX);
-    private final Entries<Rule> rules = new Entries<>(RULES, RULES_MAX);
-    private final Entries<Grant> grants = new Entries<>(ACCESS, GRANTS_MAX);
+    private final Entries<Rule> rules = new Entries<>(RULES, RULES_MAX, RulesSizeEstimator::ofRule);
+    private final Entries<Grant> grants = new Entries<>(ACCESS, GRANTS_MAX, RulesSizeEstimator::ofGrant);
     private final Set<String> errorLines = new LinkedHashSet<>();
+    private final RulesBudget heap;
+    private long estimatedBytes;
+    private long yamlBytes;
+    private long parsingBytesPeak;
     private long patternsSize;
     private boolean isTooLarge;
 
-    private RulesParser() {}
+    private RulesParser(RulesBudget heap) {
+        this.heap = heap;
+    }
 
-    /** Parses a document. Only one is parsed at a time, because the largest takes tens of megabytes meanwhile. */
-    public static synchronized Rules parse(String text) throws InvalidRulesException {
-        return new RulesParser().parseDocument(text);
+    public static Rules parse(String text) throws InvalidRulesException {
+        return parse(text, RulesBudget.UNLIMITED);
+    }
+
+    /**
+     * Parses a document within a heap budget. Only one is parsed at a time, because the largest takes tens of megabytes
+     * meanwhile.
+     *
+     * @throws RulesTooLargeException if the rules exceed the budget
+     */
+    public static synchronized Rules parse(String text, RulesBudget heap) throws InvalidRulesException {
+        return new RulesParser(heap).parseDocument(text);
     }
 
     private Rules parseDocument(String text) throws InvalidRulesException {
         if (text.getBytes(StandardCharsets.UTF_8).length > RulesText.BYTES_MAX) {
             throw new InvalidRulesException("1:1: the rules have more than " + RulesText.BYTES_MAX + " bytes");
         }
+        estimatedBytes = RulesSizeEstimator.ofText(text);
         for (RulesText.Part part : RulesText.split(text)) {
             if (!isTooLarge && !budget.isExceeded() && errorLines.size() < ERRORS_MAX) {
                 parseFile(part);
@@ -75,12 +97,26 @@ public final class RulesParser {
             throw new InvalidRulesException(
                     errorLines.stream().limit(ERRORS_MAX).collect(Collectors.joining("\n")));
         }
+        RulesTooLargeException.throwIfExceeded(estimatedBytes, heap);
+        RulesTooLargeException.throwIfExceeded(parsingBytesPeak / PARSING_COPIES, heap.besideStoredRules());
         Rules parsed = new Rules(text, rules.values, grants.values, new SourceLines(rules.lines, grants.lines));
         checkWorkOfPush(parsed);
         return parsed;
     }
 
     private void parseFile(RulesText.Part part) {
+        yamlBytes = YamlFile.estimateParsedBytes(part.text(), VALUES_MAX);
+        // Rules take at least about half as much memory as their nodes.
+        boolean isMeasurable = canSpare(yamlBytes + yamlBytes / 2);
+        estimatedBytes += isMeasurable ? 0 : yamlBytes * 3 / 4; // enough for most kinds of rules
+        if (!fitsWhileParsing()) {
+            // The document will be rejected. The remaining files are only measured, to name the heap that it needs.
+            rules.values.clear();
+            grants.values.clear();
+        }
+        if (!isMeasurable) {
+            return;
+        }
         ValidationErrors<SourcePosition> errors = new ValidationErrors<>();
         Optional<YamlMapping> parsed = YamlFile.parseRoot(part.text(), SourcePosition.UNNAMED, RULES, errors, budget);
         if (parsed.isEmpty() && errors.isEmpty()) {
@@ -109,7 +145,7 @@ public final class RulesParser {
             Function<YamlMapping, T> parser,
             Function<T, Stream<GroupSelector>> selectorsOf) {
         List<YamlMapping> mappings = root.readMappings(entries.key);
-        int count = entries.values.size() + mappings.size();
+        int count = entries.lines.size() + mappings.size();
         if (count > entries.countMax) {
             isTooLarge = true;
             root.reject(
@@ -122,7 +158,10 @@ public final class RulesParser {
         for (int i = 0; i < mappings.size() && !isTooLarge && errors.errors().size() < ERRORS_MAX; i++) {
             YamlMapping mapping = mappings.get(i);
             T value = parser.apply(mapping);
-            entries.values.add(value);
+            estimatedBytes += entries.size.applyAsLong(value);
+            if (fitsWhileParsing()) {
+                entries.values.add(value);
+            }
             entries.lines.add(
                     new SourceLines.Line(part.file(), mapping.position().line()));
             patternsSize += selectorsOf
@@ -135,6 +174,15 @@ public final class RulesParser {
                 root.reject(entries.key, "the regular expressions are too large in total; use fewer or simpler ones");
             }
         }
+    }
+
+    private boolean fitsWhileParsing() {
+        parsingBytesPeak = Math.max(parsingBytesPeak, yamlBytes + estimatedBytes);
+        return canSpare(parsingBytesPeak);
+    }
+
+    private boolean canSpare(long bytes) {
+        return bytes / PARSING_COPIES <= heap.besideStoredRules().bytesMax();
     }
 
     private static Stream<GroupSelector> listSelectors(Rule rule) {

@@ -15,13 +15,13 @@ final class HeapMetrics {
                 registry,
                 usage,
                 "quorumgate_heap_used_bytes",
-                "Estimated heap usage of the groups, of each table, and of each request type.",
+                "Estimated heap usage of the groups, of the rules, of each table, and of each request type.",
                 component -> component.usedBytes().getAsLong());
         registerComponentGauge(
                 registry,
                 usage,
                 "quorumgate_heap_share_bytes",
-                "Heap budget of each part. The groups may also use what the other parts leave free. The budgets for trash, senders and keys depend on the flags and on the smallest member's heap.",
+                "Heap budget of each part. The groups may also use what the other parts leave free. Rules get less as the stored data grows. The budgets for trash, senders and keys depend on the flags and on the smallest member's heap.",
                 HeapUsage.ComponentUsage::budgetBytes);
         GaugeWithCallback.builder()
                 .name("quorumgate_pushes_waiting")

@@ -7,6 +7,7 @@ import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.GroupDigest;
+import dev.quorumgate.cluster.model.HeapBudgets.RulesBudget;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.StopPermission;
@@ -155,6 +156,11 @@ public class FakeCluster implements ClusterAdmin {
     @Override
     public Optional<Member> leader() {
         return Optional.of(self());
+    }
+
+    @Override
+    public RulesBudget rulesBudget() {
+        return RulesBudget.UNLIMITED;
     }
 
     @Override
