@@ -13,6 +13,7 @@ import dev.quorumgate.cluster.raft.ratis.RatisProperties;
 import dev.quorumgate.cluster.raft.ratis.RatisTls;
 import dev.quorumgate.cluster.raft.workaround.AppendReplyInterceptor;
 import dev.quorumgate.cluster.raft.workaround.BoundedAppenders;
+import dev.quorumgate.cluster.raft.workaround.CacheEvictionStopper;
 import dev.quorumgate.cluster.raft.workaround.RaftPortFilter;
 import dev.quorumgate.cluster.raft.workaround.RatisNameResolver;
 import dev.quorumgate.cluster.raft.workaround.VoteFile;
@@ -25,6 +26,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -77,6 +79,7 @@ final class RatisStarter {
     record StartedServer(RaftServer server, GroupStateMachine stateMachine, VotingPeriod voting) {
         void close() throws IOException {
             stateMachine.markClosing();
+            CacheEvictionStopper.stop(server);
             server.close();
         }
     }
@@ -106,13 +109,15 @@ final class RatisStarter {
         }
 
         private long readLogIndex(ToLongFunction<RaftLog> getter) {
+            return division().map(each -> getter.applyAsLong(each.getRaftLog())).orElse(-1L);
+        }
+
+        Optional<RaftServer.Division> division() {
             RaftServer currentServer = server;
             try {
-                return currentServer == null
-                        ? -1
-                        : getter.applyAsLong(currentServer.getDivision(groupId).getRaftLog());
+                return currentServer == null ? Optional.empty() : Optional.of(currentServer.getDivision(groupId));
             } catch (IOException e) {
-                return -1; // the server has stopped
+                return Optional.empty(); // the server has stopped
             }
         }
     }
@@ -171,6 +176,7 @@ final class RatisStarter {
         RaftPortFilter portFilter = new RaftPortFilter(
                 settings.self().id(),
                 settings.tls().map(RatisTls::new),
+                log::division,
                 log,
                 stateMachine::currentTerm,
                 stateMachine::isVoteWriteBlocked);

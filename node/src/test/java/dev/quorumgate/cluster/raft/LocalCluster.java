@@ -11,6 +11,7 @@ import dev.quorumgate.cluster.model.JoiningNode;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
+import dev.quorumgate.cluster.raft.ratis.PrivateField;
 import dev.quorumgate.proto.peer.JoinReply;
 import dev.quorumgate.proto.peer.JoinRequest;
 import dev.quorumgate.state.apply.TestPushes;
@@ -32,6 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.apache.ratis.server.RaftServer;
 
 /**
  * A cluster of real {@link RaftNode}s in this JVM. Ratis uses loopback ports, and all other requests between members
@@ -50,6 +52,7 @@ public final class LocalCluster implements AutoCloseable {
     private final Map<String, RaftNode> nodes = new ConcurrentHashMap<>();
     private final Map<NodeId, List<String>> faults = new ConcurrentHashMap<>();
     private volatile boolean dropsRemovalNotices;
+    private Duration electionTimeout = ELECTION_TIMEOUT;
     private int joiningNodeCount;
     private int pushCount;
 
@@ -85,6 +88,11 @@ public final class LocalCluster implements AutoCloseable {
         return directory.resolve(member.id().toString());
     }
 
+    /** Sets the election timeout of the members that start later. */
+    public void setElectionTimeout(Duration timeout) {
+        electionTimeout = timeout;
+    }
+
     public void startAll() throws IOException {
         for (Member member : initialMembers.members()) {
             start(member);
@@ -101,7 +109,7 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     public RaftNode start(TestSettings builder) throws IOException {
-        RaftSettings settings = builder.electionTimeout(ELECTION_TIMEOUT).build();
+        RaftSettings settings = builder.electionTimeout(electionTimeout).build();
         RaftNode node = new RaftNode(
                 settings,
                 new NoticeDroppingLink(),
@@ -121,6 +129,12 @@ public final class LocalCluster implements AutoCloseable {
 
     public RaftNode node(Member member) {
         return Objects.requireNonNull(nodes.get(member.id().toString()));
+    }
+
+    /** Returns the Ratis server inside a node. */
+    public static RaftServer.Division ratisDivisionOf(RaftNode node) {
+        RunningRaft running = (RunningRaft) ((CompletableFuture<?>) PrivateField.get(node, "started")).join();
+        return (RaftServer.Division) PrivateField.get(running.division, "division");
     }
 
     /** Starts an empty node that waits to be added. */

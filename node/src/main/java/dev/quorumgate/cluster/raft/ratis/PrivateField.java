@@ -2,10 +2,7 @@ package dev.quorumgate.cluster.raft.ratis;
 
 import java.lang.reflect.Field;
 
-/**
- * Uses reflection to read Ratis fields that have no accessor. It writes none, because Java warns of changes to final
- * fields from version 26 on, and will forbid them.
- */
+/** Uses reflection to access Ratis fields that have no accessor. */
 public final class PrivateField {
     private PrivateField() {}
 
@@ -16,11 +13,28 @@ public final class PrivateField {
     /** Returns the named field, which {@code type} declares, of {@code owner}. */
     public static Object get(Class<?> type, Object owner, String name) {
         try {
-            Field field = type.getDeclaredField(name);
-            field.setAccessible(true);
-            return field.get(owner);
+            return find(type, name).get(owner);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this version of Ratis has no field '" + name + "' in " + type, e);
+            throw missingField(type, name, e);
         }
+    }
+
+    /** Sets a field, which must not be final: Java warns of such changes from version 26 on, and will forbid them. */
+    public static void set(Object owner, String name, Object value) {
+        try {
+            find(owner.getClass(), name).set(owner, value);
+        } catch (ReflectiveOperationException e) {
+            throw missingField(owner.getClass(), name, e);
+        }
+    }
+
+    private static Field find(Class<?> type, String name) throws NoSuchFieldException {
+        Field field = type.getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+
+    private static IllegalStateException missingField(Class<?> type, String name, Exception cause) {
+        return new IllegalStateException("this version of Ratis has no field '" + name + "' in " + type, cause);
     }
 }

@@ -8,8 +8,10 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -21,7 +23,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.unix.IntegerUnixChannelOptio
 /**
  * Restricts the Raft port to replication. Ratis would otherwise serve its client and admin protocols to anyone who can
  * connect, allowing them to change the membership or delete the data. The filter also rejects requests addressed to
- * other members, and installs {@link AppendReplyInterceptor}.
+ * other members, and installs the interceptors of the other workarounds.
  *
  * <p>Remove this class when Ratis can disable these protocols, and no other workaround needs an interceptor.
  */
@@ -30,6 +32,7 @@ public final class RaftPortFilter {
 
     private final NodeId self;
     private final Optional<RatisTls> tls;
+    private final Supplier<Optional<RaftServer.Division>> server;
     private final AppendReplyInterceptor.LogIndexes log;
     private final LongSupplier currentTerm;
     private final BooleanSupplier isVoteWriteBlocked;
@@ -38,11 +41,13 @@ public final class RaftPortFilter {
      * Creates the filter.
      *
      * @param tls the mutual TLS setup, or empty for plaintext
+     * @param server the local server, or empty while it has no log
      * @param isVoteWriteBlocked true while the server is blocked because its {@link VoteFile} cannot be written
      */
     public RaftPortFilter(
             NodeId self,
             Optional<RatisTls> tls,
+            Supplier<Optional<RaftServer.Division>> server,
             AppendReplyInterceptor.LogIndexes log,
             LongSupplier currentTerm,
             BooleanSupplier isVoteWriteBlocked) {
@@ -50,6 +55,7 @@ public final class RaftPortFilter {
         this.isVoteWriteBlocked = isVoteWriteBlocked;
         this.self = self;
         this.tls = tls;
+        this.server = server;
         this.log = log;
     }
 
@@ -77,7 +83,9 @@ public final class RaftPortFilter {
             }
             builder.intercept(new AppendReplyInterceptor(log, System::nanoTime))
                     .intercept(votingPeriod)
+                    .intercept(new SnapshotChunkCheck(server, log::flushIndex))
                     .intercept(new DeposedLeaderCheck(currentTerm))
+                    .intercept(new AppendOrder()) // runs before the checks above, so that their results stay valid
                     .intercept(new RecipientCheck(self))
                     .intercept(fencing)
                     .intercept(new ReplicationOnlyInterceptor());

@@ -2,6 +2,7 @@ package dev.quorumgate.cluster.raft.members;
 
 import static dev.quorumgate.cluster.raft.LocalCluster.TIMEOUT;
 import static dev.quorumgate.cluster.raft.LocalCluster.awaitResult;
+import static dev.quorumgate.cluster.raft.LocalCluster.ratisDivisionOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -302,11 +303,6 @@ class RatisMembershipTest {
                 ((AtomicReference<?>) readField(readField(ratisDivisionOf(leader), "role"), "leaderState")).get());
     }
 
-    private static Object ratisDivisionOf(RaftNode node) throws ReflectiveOperationException {
-        Object running = ((CompletableFuture<?>) readField(node, "started")).join();
-        return readField(readField(running, "division"), "division");
-    }
-
     private static Object readField(Object owner, String name) throws ReflectiveOperationException {
         Field field = owner.getClass().getDeclaredField(name);
         field.setAccessible(true);
@@ -447,7 +443,7 @@ class RatisMembershipTest {
     @Test
     void leaderStepsDownDespiteBlockedLogAppender() throws Exception {
         RaftNode leader = cluster.node(cluster.leader());
-        RaftServer.Division ratis = (RaftServer.Division) ratisDivisionOf(leader);
+        RaftServer.Division ratis = ratisDivisionOf(leader);
         AtomicBoolean isBlocked = new AtomicBoolean();
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         CodeInjectionForTesting.put(

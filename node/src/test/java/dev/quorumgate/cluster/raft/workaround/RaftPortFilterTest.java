@@ -1,6 +1,9 @@
 package dev.quorumgate.cluster.raft.workaround;
 
 import static dev.quorumgate.cluster.raft.LocalCluster.awaitResult;
+import static dev.quorumgate.cluster.raft.workaround.RaftPortClient.appendRequest;
+import static dev.quorumgate.cluster.raft.workaround.RaftPortClient.requestHeader;
+import static dev.quorumgate.cluster.raft.workaround.RaftPortClient.snapshotRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -10,10 +13,7 @@ import dev.quorumgate.cluster.raft.HungLog;
 import dev.quorumgate.cluster.raft.LocalCluster;
 import dev.quorumgate.cluster.raft.RaftProgress;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -21,19 +21,9 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.GroupListRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.MetadataProto;
-import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.proto.grpc.AdminProtocolServiceGrpc;
-import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.ClientId;
-import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
-import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -49,7 +39,9 @@ class RaftPortFilterTest {
     @AutoClose
     private LocalCluster cluster;
 
-    private final List<ManagedChannel> channels = new ArrayList<>();
+    @AutoClose
+    private RaftPortClient client;
+
     private Member follower;
 
     @BeforeEach
@@ -57,11 +49,7 @@ class RaftPortFilterTest {
         cluster = new LocalCluster(directory, 3);
         follower = cluster.initialMembers().members().get(0);
         cluster.start(follower);
-    }
-
-    @AfterEach
-    void disconnect() {
-        channels.forEach(ManagedChannel::shutdownNow);
+        client = new RaftPortClient(follower);
     }
 
     @Test
@@ -71,28 +59,23 @@ class RaftPortFilterTest {
                         requestHeader("n1").setRequestorId(ClientId.randomId().toByteString()))
                 .build();
 
-        assertThatThrownBy(() ->
-                        AdminProtocolServiceGrpc.newBlockingStub(connect()).groupList(request))
+        assertThatThrownBy(() -> AdminProtocolServiceGrpc.newBlockingStub(client.connect())
+                        .groupList(request))
                 .hasMessage("PERMISSION_DENIED: this port serves replication between members only");
     }
 
     @Test
     void rejectsEntriesForAnotherMember() {
-        assertThatThrownBy(() -> awaitResult(send(appendRequest(1, 1).setServerRequest(requestHeader("n3")))))
+        assertThatThrownBy(() -> awaitResult(client.send(appendRequest(1, 1).setServerRequest(requestHeader("n3")))))
                 .hasMessageContaining("this is member n1, not n3");
     }
 
     @Test
     void rejectsSnapshotOfEarlierTerm() throws Exception {
-        assertAcknowledges(send(appendRequest(2, 1)), 0);
-        CompletableFuture<InstallSnapshotReplyProto> reply = new CompletableFuture<>();
+        assertAcknowledges(client.send(appendRequest(2, 1)), 0);
 
-        RaftServerProtocolServiceGrpc.newStub(connect())
-                .installSnapshot(completing(reply))
-                .onNext(InstallSnapshotRequestProto.newBuilder()
-                        .setServerRequest(requestHeader("n1"))
-                        .setLeaderTerm(1)
-                        .build());
+        CompletableFuture<InstallSnapshotReplyProto> reply =
+                client.send(snapshotRequest(1, SnapshotChunkProto.newBuilder()));
 
         assertThatThrownBy(() -> awaitResult(reply)).hasMessageContaining("term 1 has ended");
     }
@@ -113,7 +96,7 @@ class RaftPortFilterTest {
 
     @Test
     void acknowledgesOverwritingEntriesOnlyOnceOnDisk() throws Exception {
-        assertAcknowledges(send(appendRequest(1, 3)), 2);
+        assertAcknowledges(client.send(appendRequest(1, 3)), 2);
 
         assertAcknowledges(sendWhileLogHangs(appendRequest(2, 2), appendRequest(2, 2)), 1);
     }
@@ -126,8 +109,8 @@ class RaftPortFilterTest {
     private CompletableFuture<AppendEntriesReplyProto> sendWhileLogHangs(
             AppendEntriesRequestProto.Builder first, AppendEntriesRequestProto.Builder second) throws Exception {
         try (HungLog hung = new HungLog(cluster, follower)) {
-            assertPending(send(first));
-            CompletableFuture<AppendEntriesReplyProto> reply = send(second);
+            assertPending(client.send(first));
+            CompletableFuture<AppendEntriesReplyProto> reply = client.send(second);
             assertPending(reply);
             return reply;
         }
@@ -143,63 +126,5 @@ class RaftPortFilterTest {
         assertThat(awaitResult(reply).getMatchIndex()).isEqualTo(index);
         assertThat(cluster.node(follower).progress().orElseThrow().written())
                 .isEqualTo(new RaftProgress.Stage(index, false));
-    }
-
-    /** Builds an append request with the first {@code count} entries of a log, all uncommitted. */
-    private static AppendEntriesRequestProto.Builder appendRequest(long term, int count) {
-        AppendEntriesRequestProto.Builder request = AppendEntriesRequestProto.newBuilder()
-                .setServerRequest(requestHeader("n1"))
-                .setLeaderTerm(term)
-                .setLeaderCommit(-1);
-        for (int index = 0; index < count; index++) {
-            request.addEntriesBuilder()
-                    .setTerm(term)
-                    .setIndex(index)
-                    .setMetadataEntry(MetadataProto.newBuilder().setCommitIndex(-1));
-        }
-        return request;
-    }
-
-    private static RaftRpcRequestProto.Builder requestHeader(String recipient) {
-        return RaftRpcRequestProto.newBuilder()
-                .setRequestorId(ByteString.copyFromUtf8("n2"))
-                .setReplyId(ByteString.copyFromUtf8(recipient))
-                .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                        .setId(RaftGroupId.valueOf(LocalCluster.ID).toByteString()));
-    }
-
-    /** Sends the request over a new connection, as a leader does after a timeout. */
-    private CompletableFuture<AppendEntriesReplyProto> send(AppendEntriesRequestProto.Builder request) {
-        CompletableFuture<AppendEntriesReplyProto> result = new CompletableFuture<>();
-        RaftServerProtocolServiceGrpc.newStub(connect())
-                .appendEntries(completing(result))
-                .onNext(request.build());
-        return result;
-    }
-
-    private static <T> StreamObserver<T> completing(CompletableFuture<T> result) {
-        return new StreamObserver<>() {
-            @Override
-            public void onNext(T reply) {
-                result.complete(reply);
-            }
-
-            @Override
-            public void onError(Throwable failure) {
-                result.completeExceptionally(failure);
-            }
-
-            @Override
-            public void onCompleted() {}
-        };
-    }
-
-    private ManagedChannel connect() {
-        ManagedChannel channel = NettyChannelBuilder.forAddress(
-                        new InetSocketAddress(follower.host(), follower.raftPort()))
-                .usePlaintext()
-                .build();
-        channels.add(channel);
-        return channel;
     }
 }

@@ -93,7 +93,12 @@ class RaftPortTlsTest {
     private static Server startRaftPort(MutualTls tls) throws IOException {
         InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         Parameters parameters = new RaftPortFilter(
-                        NodeId.of("tls"), Optional.of(new RatisTls(tls)), new EmptyLog(0, 0), () -> 0, () -> false)
+                        NodeId.of("tls"),
+                        Optional.of(new RatisTls(tls)),
+                        Optional::empty,
+                        new EmptyLog(0, 0),
+                        () -> 0,
+                        () -> false)
                 .buildServerParameters(
                         address, LocalCallers.EVERYONE, () -> false, new VotingPeriod(() -> Duration.ZERO));
         NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
