@@ -46,7 +46,8 @@ class ChaosTest {
     private static final List<FaultInjector.Kind> FIRST_KINDS = List.of(
             FaultInjector.Kind.SNAPSHOT_FOR_FORMER_LEADER,
             FaultInjector.Kind.PURGE_AFTER_ELECTION,
-            FaultInjector.Kind.CUT_LINK);
+            FaultInjector.Kind.CUT_LINK,
+            FaultInjector.Kind.DELAYED_MESSAGES);
 
     @Tag("long")
     @Timeout(value = 7, unit = TimeUnit.DAYS)
@@ -83,8 +84,7 @@ class ChaosTest {
         Map<FaultInjector.Kind, Integer> counts = new EnumMap<>(FaultInjector.Kind.class);
 
         for (int i = 0; Instant.now().isBefore(end); i++) {
-            FaultInjector.Kind kind =
-                    i < FIRST_KINDS.size() ? FIRST_KINDS.get(i) : KINDS.get(random.nextInt(KINDS.size()));
+            FaultInjector.Kind kind = chooseKind(i, random);
             ClusterNode victim =
                     cluster.allNodes().get(random.nextInt(cluster.allNodes().size()));
             int faultPushes = random.nextInt(PUSHES_PER_FAULT_MAX);
@@ -123,5 +123,13 @@ class ChaosTest {
         run.logNote("faults: " + counts + "; runs with an export and a ping: " + shortRuns.finish());
         scenario.stopAndVerify();
         cluster.cli().runChecked("verify");
+    }
+
+    private static FaultInjector.Kind chooseKind(int round, Random random) {
+        String onlyKind = System.getProperty("chaos.fault", "");
+        if (!onlyKind.isEmpty()) {
+            return FaultInjector.Kind.valueOf(onlyKind);
+        }
+        return round < FIRST_KINDS.size() ? FIRST_KINDS.get(round) : KINDS.get(random.nextInt(KINDS.size()));
     }
 }

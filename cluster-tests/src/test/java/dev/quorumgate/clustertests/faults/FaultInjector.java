@@ -57,6 +57,7 @@ final class FaultInjector {
         CUT_LINK,
         SLOW_MACHINE,
         SLOW_LINK,
+        DELAYED_MESSAGES,
         LARGE_PUSHES,
         DAMAGED_LOG,
         FULL_DISK,
@@ -74,9 +75,10 @@ final class FaultInjector {
         PURGE_AFTER_ELECTION,
         SNAPSHOT_FOR_FORMER_LEADER;
 
-        /** Returns true if no node can accept pushes during the fault. */
+        /** Returns true if pushes to any node may fail during the fault. */
         boolean stopsAllPushes() {
-            return this == FULL_DISKS_IN_AN_ELECTION || this == FULL_HEAPS || this == EXCHANGED_ADDRESSES;
+            return EnumSet.of(FULL_DISKS_IN_AN_ELECTION, FULL_HEAPS, EXCHANGED_ADDRESSES, DELAYED_MESSAGES)
+                    .contains(this);
         }
 
         /** Returns true if pushes to any node may fail until {@link FaultInjector#inject} returns. */
@@ -165,6 +167,10 @@ final class FaultInjector {
             case SLOW_LINK -> {
                 network.limitBandwidth(victim, SLOW_MEGABITS);
                 yield () -> network.removeBandwidthLimit(victim);
+            }
+            case DELAYED_MESSAGES -> {
+                MessageDelays.run(network, random.nextLong());
+                yield () -> cluster.cli().runChecked("health", "--wait=60s");
             }
             case LARGE_PUSHES -> floodWithLargePushes(victim);
             case DAMAGED_LOG -> corruptLog(victim);

@@ -40,6 +40,10 @@ public final class NamespaceNetwork implements Network {
     private static final String LINK = "eth0";
     private static final Path SETTINGS = Path.of("/etc/netns");
     private static final Pattern TEST_NAMESPACE = Pattern.compile("qg(\\d+)-.*");
+    /** The local port and the peer's address and port in a line of {@code ss}, which may print IPv4 as IPv6. */
+    private static final Pattern PEER_SOCKET =
+            Pattern.compile(":(\\d+) +(?:\\[::ffff:)?(" + Pattern.quote(SECOND_SUBNET_PREFIX) + "[\\d.]+)]?:(\\d+)");
+
     private static final AtomicInteger count = new AtomicInteger();
 
     private final String id = ProcessHandle.current().pid() + "-" + count.incrementAndGet();
@@ -217,6 +221,49 @@ public final class NamespaceNetwork implements Network {
         String rule = "rule %s to %s ipproto tcp dport %s prohibit"
                 .formatted(action, to.address().host(), port);
         runInNamespace(from, ("ip " + rule).split(" ", -1));
+    }
+
+    /** One direction of a TCP connection: what a node sends from one of its ports to a port of another node. */
+    public record Flow(String node, String sourcePort, String destination, String destinationPort) {}
+
+    /** Returns the flows between the nodes' secondary addresses, which the members of a {@link DnsNetwork} use. */
+    public List<Flow> listPeerFlows() throws IOException, InterruptedException {
+        List<Flow> flows = new ArrayList<>();
+        for (String node : addresses.keySet()) {
+            Matcher socket = PEER_SOCKET.matcher(
+                    Shell.runChecked(List.of("ss", "-N", namespace(node), "-Htn", "state", "established")));
+            while (socket.find()) {
+                flows.add(new Flow(node, socket.group(1), socket.group(2), socket.group(3)));
+            }
+        }
+        return flows;
+    }
+
+    /**
+     * Delays the data of some flows until {@link #release} is called, without affecting others. Their packets
+     * are dropped, so the data arrives with the next TCP retransmission.
+     */
+    public void hold(List<Flow> flows) throws IOException, InterruptedException {
+        changeFlowRules("add", flows);
+    }
+
+    public void release(List<Flow> flows) throws IOException, InterruptedException {
+        changeFlowRules("del", flows);
+    }
+
+    /** Runs one process for each node, because one for each flow would take longer than the delays. */
+    private void changeFlowRules(String action, List<Flow> flows) throws IOException, InterruptedException {
+        for (String node : flows.stream().map(Flow::node).distinct().toList()) {
+            String rules = flows.stream()
+                    .filter(flow -> flow.node.equals(node))
+                    .map(flow -> "rule %s to %s ipproto tcp sport %s dport %s blackhole\n"
+                            .formatted(action, flow.destination, flow.sourcePort, flow.destinationPort))
+                    .collect(Collectors.joining());
+            Shell.Result result = Shell.run(List.of("ip", "-n", namespace(node), "-batch", "-"), Map.of(), rules);
+            if (!result.succeeded()) {
+                throw new IOException("cannot change the routing rules of " + node + ": " + result.output());
+            }
+        }
     }
 
     /** Limits the node's outbound bandwidth until {@link #removeBandwidthLimit} is called. */
