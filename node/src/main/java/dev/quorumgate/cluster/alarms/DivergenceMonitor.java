@@ -143,7 +143,8 @@ public final class DivergenceMonitor {
                 Alarm.Kind.DIVERGED,
                 self.name(),
                 "its " + difference
-                        + ", so it serves no reads. Stop it, keep its data directory for analysis, start it with an empty one, and run:"
+                        + ", so it serves no reads. Stop it, and keep a copy of its data directory, which may hold"
+                        + " pushes that the others lack. Then start it with an empty one, and run:"
                         + " quorumgate member replace " + self.name());
     }
 
