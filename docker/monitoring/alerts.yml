@@ -186,7 +186,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: Clock skew detected on member {{ $labels.member }}.
-          description: The member's clock differs from the leader's, or the Raft log has timestamps in the future. Push times and job states may be wrong; 'quorumgate alarm list' shows the details.
+          description: The member's clock differs from the quorum's time, or the Raft log has timestamps in the future. Push times and job states may be wrong; 'quorumgate alarm list' shows the details.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateClockSkew.md'
       - alert: QuorumgateBadConfig
         expr: max by (job, member) (quorumgate_alarm{kind="bad_config"}) == 1

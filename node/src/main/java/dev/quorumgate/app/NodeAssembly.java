@@ -312,7 +312,7 @@ final class NodeAssembly implements Closeable {
         NodeAlarms alarms = replication.alarms();
         NodeAdmin admin = components.register("node admin", createNodeAdmin(storage.nodeIdentity(), replication));
         LastBackup lastBackup = new LastBackup(config.storage(), Clock.systemUTC());
-        NodeBackups backups = new NodeBackups(admin.self().name(), build.version(), node, Clock.systemUTC());
+        NodeBackups backups = new NodeBackups(admin.self().name(), build.version(), node, quorumClock);
         Optional<ScheduledBackups> schedule = createScheduledBackups(node, backups, lastBackup);
         HostDiagnosticsCollector diagnostics =
                 new HostDiagnosticsCollector(config, webConfig, schedule, healthState.heapUsage());

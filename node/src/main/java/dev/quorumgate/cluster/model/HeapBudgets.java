@@ -19,7 +19,7 @@ public record HeapBudgets(long heapBytes) {
     /** The heap usage of a cluster member that stores no data. */
     public static final long BASE_BYTES = 18L << 20;
 
-    /** The heap usage of one idempotency key, including both of its indexes. */
+    /** The heap usage of one idempotency key, including its indexes. */
     public static final int KEY_BYTES = 128;
 
     /** A change holds the old rules, and the new ones as parsed, as a log entry, as its message and as decoded. */

@@ -79,8 +79,9 @@ final class RatisStarter {
     record StartedServer(RaftServer server, GroupStateMachine stateMachine, VotingPeriod voting) {
         void close() throws IOException {
             stateMachine.markClosing();
-            CacheEvictionStopper.stop(server);
-            server.close();
+            try (server) {
+                CacheEvictionStopper.stop(server);
+            }
         }
     }
 
