@@ -41,7 +41,6 @@ final class TestLogCollector implements TestExecutionListener, LogTap.Listener {
             "state.exports.CumulativePointsTest",
             "state.exports.CurrentPointsTest",
             "state.exports.SenderMemoryTest",
-            "state.exports.SenderSharesTest",
             "state.exports.WriterRestartsTest",
             "state.exports.FastClockTest",
             "state.apply.KeySharesTest",

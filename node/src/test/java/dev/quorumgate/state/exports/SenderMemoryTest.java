@@ -16,6 +16,7 @@ import dev.quorumgate.cluster.alarms.SenderMemoryMonitor;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.senders.Senders;
+import io.opentelemetry.proto.metrics.v1.Metric;
 import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
 import java.time.Clock;
 import java.time.Duration;
@@ -135,6 +136,23 @@ class SenderMemoryTest {
 
         assertThat(List.of(etl.metricValue("sent_total"), etl.metricValue("heat")))
                 .containsExactly(3.0, 5.0);
+    }
+
+    @Test
+    void knownProcessGrowsUntilHalfOfTheHeadroomIsUsed() {
+        fillWithWorkers();
+        int added = 0;
+        for (boolean hasRoom = true; hasRoom; added++) {
+            assertThat(added).isLessThan(100);
+            Metric.Builder[] metrics = {counter("rows", CUMULATIVE, 1000), counter("m" + added, CUMULATIVE, 1)};
+            ExportingJob.setTimes(start, etl.advanceClock(1), metrics);
+            hasRoom = etl.node
+                    .tryExport(request(resource("service.name=etl service.instance.id=w0", metrics)))
+                    .isPresent();
+        }
+
+        assertThat(added).isGreaterThan(1);
+        assertThat(senders().shares().total()).isBetween(BORROWED_BYTES * 15L / 16, (long) BORROWED_BYTES);
     }
 
     @Test

@@ -18,11 +18,13 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a job which outgrows the memory for senders stays within it, and harms no other job. */
+@Tag("slow")
 class SenderSharesTest {
     private static final int RESERVED_BYTES = 8_000;
     private static final int BYTES_MAX = 160_000;
