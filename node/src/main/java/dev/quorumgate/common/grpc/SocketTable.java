@@ -35,7 +35,7 @@ public record SocketTable(Path process) {
     private static final String LISTENING = "0A";
     private static final Pattern USER = Pattern.compile("(?m)^Uid:\\s+(\\d+)");
     private static final Pattern ROW = Pattern.compile(" *\\d+: (?<local>\\S+) (?<remote>\\S+) (?<state>\\S+)"
-            + " \\S+ \\S+ \\S+ +(?<user>\\d+) +\\S+ (?<inode>\\d+) .*");
+            + " \\S+ \\S+ \\S+ +(?<user>\\d+) +\\S+ (?<inode>\\d+).*");
 
     /** The ID under which Linux lists every user that the reader's user namespace does not map. */
     private static final long OVERFLOW_USER = 65534;

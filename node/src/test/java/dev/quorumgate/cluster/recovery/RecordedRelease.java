@@ -34,10 +34,12 @@ record RecordedRelease(Path directory) {
     static final Path FORMATS = Path.of("src/test/resources/formats");
 
     /** The fields of a job that report stored data. Later releases may compute the others differently. */
-    private static final List<String> STORED_FIELDS = List.of(
-            "/group_count", "/push_time", "/last_failure/time", "/last_failure/source", "/schedule/interval_seconds");
+    private static final List<String> STORED_FIELDS =
+            List.of("/group_count", "/push_time", "/last_failure/time", "/schedule/interval_seconds");
 
-    private static final String REASON = "/last_failure/reason";
+    /** Stored fields that the recorded responses show only in part since 0.7.0, because their reader was anonymous. */
+    private static final List<String> REDACTED_FIELDS = List.of("/last_failure/reason", "/last_failure/source");
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     static List<RecordedRelease> all() throws IOException {
@@ -98,9 +100,11 @@ record RecordedRelease(Path directory) {
             for (String field : STORED_FIELDS) {
                 assertThat(actual.at(field)).as("%s of %s", field, name).isEqualTo(expected.at(field));
             }
-            // Since 0.7.0, the recorded response hides the details of a rejection.
-            assertThat(actual.at(REASON).asText())
-                    .startsWith(expected.at(REASON).asText().replaceFirst("\nFor the details, .*", ""));
+            for (String field : REDACTED_FIELDS) {
+                assertThat(actual.at(field).asText())
+                        .as("%s of %s", field, name)
+                        .startsWith(expected.at(field).asText().replaceFirst("\nFor the details, .*", ""));
+            }
             // Only this job reports its runs with pings. The runs of other jobs are inferred when they are read.
             if (name.equals("cron")) {
                 assertThat(describeRuns(actual)).hasSize(2).isEqualTo(describeRuns(expected));

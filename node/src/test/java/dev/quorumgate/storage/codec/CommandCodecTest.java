@@ -76,7 +76,7 @@ class CommandCodecTest {
                 CommandCodec.decode(1, ByteBuffer.wrap(CommandCodec.encode(List.of(CommandCodec.encode(change)))));
 
         assertThat(decoded.commands()).containsExactly(change);
-        assertThat(decoded.format()).isEqualTo(12);
+        assertThat(decoded.format()).isEqualTo(LogFormat.OLDEST_WRITTEN);
     }
 
     @ParameterizedTest
