@@ -41,7 +41,6 @@ final class NodeWideActions {
             backup save BACKUP
             backup inspect BACKUP
             backup verify BACKUP
-            import URL --dry-run
             """;
 
     private NodeWideActions() {}
@@ -71,6 +70,7 @@ final class NodeWideActions {
                 Action.command("leader transfer n9"),
                 Action.command("member remove n1 --dry-run"),
                 Action.command("wipe --cluster-id wrong"),
+                Action.command("import URL --dry-run"),
                 Action.command("backup verify BACKUP"));
     }
 }
