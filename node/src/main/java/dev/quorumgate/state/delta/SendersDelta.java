@@ -415,9 +415,10 @@ public final class SendersDelta {
     /**
      * Adds a sender from a backup, unless this cluster may have seen later values of it. Call {@link #flush} afterwards.
      *
+     * @param replaces true if no stored total includes what this cluster has counted for the job
      * @return true if this cluster may have counted a part of the saved values itself
      */
-    public boolean importSender(GroupBackupState.SavedSender saved) {
+    public boolean importSender(GroupBackupState.SavedSender saved, boolean replaces) {
         long seenNanos = Math.min(saved.seenNanos(), timeNanos);
         SortedMap<Long, byte[]> values = new TreeMap<>(saved.values());
         values.put(
@@ -435,10 +436,11 @@ public final class SendersDelta {
         Senders table = history.senders();
         Sender known = table.byId().get(row.id());
         if (known != null) {
+            boolean isReplaced = replaces && known.job() == job;
             byte[] imported = known.values().get(IMPORTED_SEEN_NANOS);
             long baseNanos = imported == null ? 0 : ByteBuffer.wrap(imported).getLong();
             // A later backup replaces the row of an earlier one, unless the process has exported since.
-            if (seenNanos <= baseNanos || known.seenNanos() != baseNanos) {
+            if (!isReplaced && (seenNanos <= baseNanos || known.seenNanos() != baseNanos)) {
                 return seenNanos > baseNanos;
             }
         } else if (tombstoneSeenNanos(row.id()) != 0) {

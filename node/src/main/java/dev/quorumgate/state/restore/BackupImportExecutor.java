@@ -29,6 +29,7 @@ import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.RecentPushers;
 import dev.quorumgate.state.view.Refusal;
+import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
@@ -125,12 +126,14 @@ public final class BackupImportExecutor {
     private Outcome importSenders(List<GroupBackupState.SavedSender> savedSenders) {
         String job = push.key().job();
         SendersDelta senders = new SendersDelta(entry.history(), entry.workMeter(), job, entry.timeNanos());
+        boolean isRecreated = entry.history().firstRunNanos(job) > saved.savedAtNanos();
+        boolean replaces = isRecreated && !StateView.hasJob(entry.groups().byKey(), job);
         boolean isKnown = false;
         for (GroupBackupState.SavedSender sender : savedSenders) {
-            isKnown |= senders.importSender(sender);
+            isKnown |= senders.importSender(sender, replaces);
         }
         senders.flush(0, Long.MAX_VALUE);
-        boolean overlaps = isKnown && entry.history().firstRunNanos(job) > saved.savedAtNanos();
+        boolean overlaps = isKnown && isRecreated;
         return new Outcome.Accepted(
                 0, Optional.of(new Hint.FromBackup(overlaps ? Set.of(BackupEffect.SENDERS_OVERLAP) : Set.of())));
     }

@@ -362,8 +362,9 @@ final class GroupMerge {
             if (!mayAddToExports && current.origin().isExport()) {
                 throw new NotAddableException("\"" + saved.name()
                         + "\" would be counted twice, because a process that was running at the time of the backup has"
-                        + " since sent its cumulative values here; to return to the backup's totals, delete the group,"
-                        + " and import it before the next export");
+                        + " since sent its cumulative values here; keep the current totals, or delete all groups of"
+                        + " the job and import them before the next export, which loses what other processes have"
+                        + " counted since the backup");
             }
             effects.add(BackupEffect.ADDED);
         }

@@ -97,7 +97,7 @@ class ImportedTotalsTest {
         target.replica.run(new Command.Delete(KEY));
         assertThat(importBackup(target)).isInstanceOf(Outcome.Accepted.class);
         export(target, "running", 91);
-        assertThat(total(target)).isEqualTo(101);
+        assertThat(total(target)).isEqualTo(111);
     }
 
     @Test
