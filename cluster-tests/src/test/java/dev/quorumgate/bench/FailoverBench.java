@@ -37,6 +37,8 @@ final class FailoverBench {
             FaultyDisks disks = FaultyDisks.create(run);
             QuorumgateSubject nodes = QuorumgateSubject.start(
                     disks.installIn(run.cluster()), NodeSetup.DEFAULT.launcher(), SocketFactory.getDefault());
+            // The first command builds a class archive, which must not count as the time of a drain.
+            nodes.cluster().cli().runChecked("status");
             for (int round = 0; round < plan.rounds(); round++) {
                 for (ElectionScenario election : ElectionScenario.ALL) {
                     table.add(election + ", s", QUORUMGATE_COLUMN, measureQuorumgate(election, nodes, disks));
