@@ -57,6 +57,14 @@ class SdkMatrixTest {
         String job() {
             return String.join("-", language, temporality, resource, route);
         }
+
+        /**
+         * Python gives each series its own start time, and sends no instance ID. A part with only new series that
+         * overtakes the rest of its export therefore looks like a new run. The route "ordered" has the manual's remedy.
+         */
+        boolean isAmbiguous(String metric) {
+            return metric.equals(GAUGE) && job().matches("python-cumulative-.*-splitting");
+        }
     }
 
     @Test
@@ -73,7 +81,7 @@ class SdkMatrixTest {
                         .formatted(System.getProperty("sdks.gauges", "last_run")));
         List<NodeProcess> collectors = new ArrayList<>();
         Map<String, String> routes = new TreeMap<>(Map.of("direct", gateway.url()));
-        for (String route : List.of("batching", "splitting")) {
+        for (String route : List.of("batching", "splitting", "ordered")) {
             String address = "127.0.0.1:" + FreePorts.allocate();
             collectors.add(startCollector(run, route, address, gateway));
             routes.put(route, "http://" + address);
@@ -107,6 +115,7 @@ class SdkMatrixTest {
                 Exposition.parse(gateway.scrapePushed().text()).samples();
         List<String> mismatches = senders.stream()
                 .flatMap(sender -> METRICS.stream()
+                        .filter(metric -> !sender.isAmbiguous(metric))
                         .filter(metric ->
                                 selectSamples(expected, sender, metric).isEmpty()
                                         || !selectSamples(scraped, sender, metric)
@@ -167,17 +176,18 @@ class SdkMatrixTest {
         String manual = Files.readString(Build.root().resolve("docs/reference/otlp.md"))
                 .split("# Behind a Collector\n", 2)[1]
                 .split("```(yaml)?\n", 3)[1];
-        assertThat(manual).contains("batch: {}");
+        assertThat(manual).contains("batch: {}", "# sending_queue:");
         Path configuration = Files.writeString(
                 run.directory(route).resolve("collector.yml"),
                 manual.replace("localhost:4318", address)
                         .replace("localhost:4317", "127.0.0.1:" + FreePorts.allocate())
                         .replace("http://gateway:9091", gateway.url())
+                        .replace("# sending_queue:", route.equals("ordered") ? "sending_queue:" : "#")
                         .replace(
                                 "batch: {}",
-                                route.equals("splitting")
-                                        ? "batch: {send_batch_size: 2, send_batch_max_size: 2}"
-                                        : "batch: {timeout: 10s}"));
+                                route.equals("batching")
+                                        ? "batch: {timeout: 10s}"
+                                        : "batch: {send_batch_size: 2, send_batch_max_size: 2}"));
         NodeProcess collector = run.newProcess(
                 route, List.of(ClientTools.fetchProgram("otelcol").toString(), "--config=" + configuration));
         collector.start();
