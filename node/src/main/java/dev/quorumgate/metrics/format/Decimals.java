@@ -25,7 +25,7 @@ public final class Decimals {
     private static final double JAVA_PLAIN_END = 1e7;
 
     /** Up to this number, Java's layout prefers two close digits to a single one: {@code 4.9E-324} for {@code 5e-324}. */
-    private static final double TINY_MAX = 1e-322;
+    private static final double TINY_MAX = 20 * Double.MIN_VALUE; // 1e-322
 
     private static final byte[] LEADING_ZEROS = toAsciiBytes("0.000");
     private static final byte[] NAN = toAsciiBytes("NaN");
