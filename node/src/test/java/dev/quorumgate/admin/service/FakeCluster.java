@@ -49,8 +49,6 @@ public class FakeCluster implements ClusterAdmin {
 
     private final Map<String, StopPermission> permissions = new TreeMap<>();
 
-    /** The verification result sent to each member: true if the member's state matches the majority's. */
-
     /**
      * The number of upcoming reports in which another node's barrier entry has superseded this node's barrier entry.
      */
