@@ -13,6 +13,7 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.shipped.ComposeProject;
 import dev.quorumgate.clustertests.harness.shipped.ComposedCluster;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,21 +27,21 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class ComposeUpgradeTest {
     private static final String RULES = "rules/rules.yml";
+    private static final String AGGREGATE = "rules: [{match: '{job=\"functions\"}', aggregate: true}]\n";
     private static final String TOTAL = "calls_total{instance=\"\",job=\"functions\"} ";
 
     @Test
     void keepsStoredRulesWithoutRulesFile(TestRun run) throws Exception {
         ComposedCluster compose = startPreviousRelease(run);
-        String rules = Files.readString(compose.project().path(RULES));
         addToTotal(compose.cluster().leader());
 
-        Files.deleteIfExists(compose.project().path(RULES)); // as "git pull" does
+        Files.delete(compose.project().path(RULES));
         compose.project().updateFrom(Build.root().resolve("docker"));
         compose.recreateNodes();
 
         addToTotal(compose.cluster().leader());
         assertThat(compose.cluster().awaitEqualStates().text()).contains(TOTAL + "2");
-        assertThat(compose.execChecked("rules", "get")).contains(rules);
+        assertThat(compose.execChecked("rules", "get")).contains(AGGREGATE);
         compose.execChecked("health", "--wait=60s");
     }
 
@@ -52,22 +53,12 @@ class ComposeUpgradeTest {
         compose.project().updateFrom(Build.root().resolve("docker"));
         compose.project().runCertificatesService();
 
-        ClusterNode first = recreate(compose, cluster.node("n1"));
-        addToTotal(cluster.leader());
-        first.log().awaitMessage("it does not speak TLS");
-        assertThat(first.gateway().isReady()).isFalse();
-
-        recreate(compose, cluster.node("n2"));
-        TestCluster.awaitReady(first);
-        addToTotal(first);
-        assertThat(cluster.node("n3")
-                        .gateway()
-                        .pushAdd("/job/functions", "calls_total 1\n")
-                        .status())
-                .isGreaterThanOrEqualTo(500);
-
-        TestCluster.awaitReady(recreate(compose, cluster.node("n3")));
-        assertThat(cluster.awaitEqualStates().text()).contains(TOTAL + "2");
+        for (String name : List.of("n1", "n2", "n3")) {
+            ClusterNode recreated = recreate(compose, cluster.node(name));
+            TestCluster.awaitReady(recreated);
+            addToTotal(recreated);
+        }
+        assertThat(cluster.awaitEqualStates().text()).contains(TOTAL + "3");
 
         compose.project().edit(RULES, text -> text + "# edited\n");
         Await.until(
@@ -77,6 +68,7 @@ class ComposeUpgradeTest {
     private static ComposedCluster startPreviousRelease(TestRun run) throws Exception {
         OlderBuild previous = OlderBuild.previousRelease();
         ComposeProject project = ComposeProject.copyOf(run, previous.checkout().resolve("docker"));
+        Files.writeString(project.path(RULES), AGGREGATE);
         ComposedCluster compose = ComposedCluster.create(run, project, previous, Map.of());
         compose.startNodes();
         return compose;

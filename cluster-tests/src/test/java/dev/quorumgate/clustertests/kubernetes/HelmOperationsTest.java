@@ -31,18 +31,19 @@ class HelmOperationsTest {
     cd %s
     docker build -t registry.example.org/quorumgate:old && docker push registry.example.org/quorumgate:old
     helm install quorumgate docker/helm/quorumgate --set image.registry=registry.example.org,image.tag=old \
-    --values=docker/helm/quorumgate/examples/password.yaml
+    --values=docker/helm/quorumgate/examples/password.yaml --set clusterTls.insecure=true
     """.formatted(older.checkout()));
         cluster.run(String.join(" && ", Kubernetes.guideCommands("Install").subList(0, 2)));
         cluster.awaitRollout();
         PushWorkload jobs = new PushWorkload(cluster);
 
         List<String> upgrade = Kubernetes.guideCommands("Upgrades and restarts");
-        assertThat(cluster.runUnchecked(upgrade.get(0)).output())
+        assertThat(cluster.runUnchecked(upgrade.get(0) + " --set clusterTls.insecure=false")
+                        .output())
                 .contains("the running pods have no certificates", "set clusterTls.insecure=true", "kubectl delete");
         assertThat(cluster.run("helm history quorumgate -o json")).containsOnlyOnce("\"revision\"");
         jobs.pushDuring(() -> {
-            cluster.run(upgrade.get(0) + " --set clusterTls.insecure=true");
+            cluster.run(upgrade.get(0));
             cluster.awaitRollout();
         });
         cluster.runGuideSection("Switch certificates");

@@ -95,8 +95,11 @@ class PodCertificatesTest {
     @Test
     void manifestLeavesPlaintextClusterRunningUntilFullStop(TestRun run) throws Exception {
         Kubernetes cluster = startWithPreviousImage(run);
-        cluster.run("cd " + OlderBuild.previousRelease().checkout() + " && "
-                + APPLY_MANIFEST.replace("quorumgate:|'", "quorumgate:|; /image:/s|quorumgate:.*|quorumgate:old|'"));
+        // Like the manifest, but without certificates.
+        cluster.run(
+                "cd " + OlderBuild.previousRelease().checkout() + " && helm template quorumgate docker/helm/quorumgate"
+                        + " --set image.registry=registry.example.org,image.tag=old,clusterTls.insecure=true"
+                        + " | grep -vE '^ +(app.kubernetes.io/(instance|managed-by)|helm.sh/chart):' | kubectl apply -f -");
         cluster.awaitRollout();
         assertThat(runCli(cluster, "group list").exitCode()).as("control").isZero();
         assertThat(curl(cluster, "--http2-prior-knowledge http://" + POD + ":9191")
@@ -126,10 +129,10 @@ class PodCertificatesTest {
     void encryptsHopOfPreviousReleaseWithoutFailedPush(TestRun run) throws Exception {
         Kubernetes cluster = startWithPreviousImage(run);
         Path tls = createSecrets(cluster, run);
-        cluster.run(
-                "cd " + OlderBuild.previousRelease().checkout() + " && helm install quorumgate docker/helm/quorumgate"
-                        + " --set image.registry=registry.example.org,image.tag=old" + EXAMPLES
-                        + "{tls,node-tls,password}.yaml");
+        cluster.run("cd " + OlderBuild.previousRelease().checkout()
+                + " && helm install quorumgate docker/helm/quorumgate"
+                + " --set image.registry=registry.example.org,image.tag=old,balancer.tls.toPods=false" + EXAMPLES
+                + "{tls,node-tls,password}.yaml");
         cluster.awaitRollout();
         PushWorkload jobs = new PushWorkload(cluster, tls.resolve("ca.crt"));
         assertThat(curl(cluster, "-f http://" + POD + ":9091/-/ready").exitCode())
@@ -137,7 +140,7 @@ class PodCertificatesTest {
                 .isZero();
 
         assertThat(cluster.runUnchecked(Kubernetes.guideCommands("Upgrades and restarts")
-                                .get(0))
+                                        .get(0) + " --set balancer.tls.toPods=null")
                         .output())
                 .contains("HAProxy would start to use TLS to the pods");
         jobs.pushDuring(() -> {
