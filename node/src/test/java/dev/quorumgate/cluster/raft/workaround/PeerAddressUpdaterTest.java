@@ -28,10 +28,12 @@ class PeerAddressUpdaterTest {
                     cluster.members().withMemberReplaced(moved, moved).withVoter(newcomer));
             await().atMost(TIMEOUT).until(cluster.node(newcomer)::isMember);
 
-            await().atMost(TIMEOUT)
-                    .ignoreExceptions()
-                    .until(() -> awaitResult(cluster.node(moved).transferLeadership(newcomer.id(), ELECTION_TIMEOUT))
-                            .equals(newcomer));
+            // A slow election can outlast the transfer, which then fails although the newcomer wins.
+            await().atMost(TIMEOUT).ignoreExceptions().until(() -> {
+                Member leader = cluster.leader();
+                return awaitResult(cluster.node(leader).transferLeadership(newcomer.id(), ELECTION_TIMEOUT))
+                        .equals(newcomer);
+            });
 
             cluster.push();
             assertThat(cluster.leader()).isEqualTo(newcomer);
