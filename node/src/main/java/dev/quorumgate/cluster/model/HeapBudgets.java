@@ -187,7 +187,7 @@ public record HeapBudgets(long heapBytes) {
      * that member is down. The result is an eighth of the member's heap, or less under memory pressure.
      */
     public static long uncompressedBytesMax(TableQuota quota) {
-        return 2 * quota.trashBytes();
+        return heapBytesOf(quota) / 8;
     }
 
     /** Returns the heap of the member that set the given quota, or less if that member was under memory pressure. */

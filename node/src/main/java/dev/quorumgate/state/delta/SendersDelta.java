@@ -4,7 +4,6 @@ import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.command.GroupBackupState;
 import dev.quorumgate.state.senders.JobShares;
 import dev.quorumgate.state.senders.Row;
 import dev.quorumgate.state.senders.SendTime;
@@ -13,7 +12,6 @@ import dev.quorumgate.state.senders.SenderLimits;
 import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.senders.StreamValues;
 import dev.quorumgate.state.view.EntryWorkLimiter;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * for a rejected one. Single-use.
  */
 public final class SendersDelta {
-    private static final long SENDER_STEPS = 40;
+    static final long SENDER_STEPS = 40;
+
     private static final long POINT_STEPS = 10;
     private static final int DECODED_BYTES_PER_STEP = 4;
     private static final int JOBS_PER_STEP = 64;
@@ -43,9 +42,6 @@ public final class SendersDelta {
     private static final long EXTRA_FREED_BYTES = 16 << 10;
 
     private static final long INTERVAL_SECONDS_MAX = Duration.ofDays(1).toSeconds();
-
-    /** The key under which an imported row keeps the time of its last export before the backup. */
-    private static final long IMPORTED_SEEN_NANOS = -103;
 
     private final HistoryDelta history;
     private final EntryWorkLimiter work;
@@ -62,7 +58,6 @@ public final class SendersDelta {
     private long pendingSkippedPoints;
     private int inheritedInterval;
     private boolean mayGrow = true;
-    private long importedBytes;
 
     /** Whether the first value of an unknown stream may already have been counted, before its sender was evicted. */
     public enum Eviction {
@@ -117,6 +112,11 @@ public final class SendersDelta {
         this.partition = Senders.partitionOf(job);
         this.job = history.format().sharesTablesAmongJobs() ? JobShares.idOf(job) : partition;
         this.timeNanos = timeNanos;
+    }
+
+    /** Returns the ID under which the table counts the job's rows. */
+    int jobId() {
+        return job;
     }
 
     /**
@@ -368,7 +368,7 @@ public final class SendersDelta {
      */
     public void flush(long exportId, long bytesMax) {
         Senders next = history.senders();
-        long bytesBefore = next.bytes() - importedBytes;
+        long bytesBefore = next.bytes();
         for (long id : removedIds) {
             next = next.without(id);
         }
@@ -381,6 +381,12 @@ public final class SendersDelta {
             work.spendExempt(EntryWorkLimiter.Kind.SENDERS, SENDER_STEPS, 0);
             next = next.with(new Sender(exportId, job, 0, timeNanos, false, 0, StreamValues.NONE));
         }
+        storeWithinQuota(next, bytesBefore, bytesMax);
+    }
+
+    /** Stores a table that has grown from {@code bytesBefore}, and evicts up to that growth if it exceeds the quota. */
+    void storeWithinQuota(Senders table, long bytesBefore, long bytesMax) {
+        Senders next = table;
         while (next.bytes() > bytesBefore - EXTRA_FREED_BYTES) {
             long bytes = next.bytes();
             Optional<Senders> smaller = history.evictOneSender(next, bytesMax);
@@ -410,47 +416,6 @@ public final class SendersDelta {
                 old.mayHaveBeenEvicted(),
                 fits ? intervalOf(row) : 0,
                 values);
-    }
-
-    /**
-     * Adds a sender from a backup, unless this cluster may have seen later values of it. Call {@link #flush} afterwards.
-     *
-     * @param replaces true if no stored total includes what this cluster has counted for the job
-     * @return true if this cluster may have counted a part of the saved values itself
-     */
-    public boolean importSender(GroupBackupState.SavedSender saved, boolean replaces) {
-        long seenNanos = Math.min(saved.seenNanos(), timeNanos);
-        SortedMap<Long, byte[]> values = new TreeMap<>(saved.values());
-        values.put(
-                IMPORTED_SEEN_NANOS,
-                ByteBuffer.allocate(Long.BYTES).putLong(seenNanos).array());
-        Sender row = new Sender(
-                saved.id(),
-                job,
-                saved.startNanos(),
-                seenNanos,
-                saved.mayHaveBeenEvicted(),
-                0,
-                StreamValues.NONE.with(values));
-        work.spendExempt(EntryWorkLimiter.Kind.SENDERS, SENDER_STEPS + values.size(), row.bytes());
-        Senders table = history.senders();
-        Sender known = table.byId().get(row.id());
-        if (known != null) {
-            boolean isReplaced = replaces && known.job() == job;
-            byte[] imported = known.values().get(IMPORTED_SEEN_NANOS);
-            long baseNanos = imported == null ? 0 : ByteBuffer.wrap(imported).getLong();
-            // A later backup replaces the row of an earlier one, unless the process has exported since.
-            if (!isReplaced && (seenNanos <= baseNanos || known.seenNanos() != baseNanos)) {
-                return seenNanos > baseNanos;
-            }
-        } else if (tombstoneSeenNanos(row.id()) != 0) {
-            return true;
-        } else if (seenNanos <= table.exportWatermarkNanos(partition)) {
-            return false; // its next export only sets a baseline
-        }
-        importedBytes += row.bytes();
-        history.setSenders(table.with(row));
-        return false;
     }
 
     static long estimateEvictionCost(Senders senders) {

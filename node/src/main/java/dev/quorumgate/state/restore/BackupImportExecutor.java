@@ -11,7 +11,7 @@ import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Hint.BackupEffect;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.delta.HistoryDelta;
-import dev.quorumgate.state.delta.SendersDelta;
+import dev.quorumgate.state.delta.SenderImport;
 import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.entry.Totals;
@@ -125,14 +125,10 @@ public final class BackupImportExecutor {
      */
     private Outcome importSenders(List<GroupBackupState.SavedSender> savedSenders) {
         String job = push.key().job();
-        SendersDelta senders = new SendersDelta(entry.history(), entry.workMeter(), job, entry.timeNanos());
         boolean isRecreated = entry.history().firstRunNanos(job) > saved.savedAtNanos();
         boolean replaces = isRecreated && !StateView.hasJob(entry.groups().byKey(), job);
-        boolean isKnown = false;
-        for (GroupBackupState.SavedSender sender : savedSenders) {
-            isKnown |= senders.importSender(sender, replaces);
-        }
-        senders.flush(0, Long.MAX_VALUE);
+        boolean isKnown = new SenderImport(entry.history(), entry.workMeter(), job, entry.timeNanos())
+                .addAll(savedSenders, replaces);
         boolean overlaps = isKnown && isRecreated;
         return new Outcome.Accepted(
                 0, Optional.of(new Hint.FromBackup(overlaps ? Set.of(BackupEffect.SENDERS_OVERLAP) : Set.of())));
