@@ -93,6 +93,26 @@ class PodCertificatesTest {
     }
 
     @Test
+    void upgradeOfDefaultReleaseKeepsCertificateAndFailsNoPush(TestRun run) throws Exception {
+        Kubernetes cluster = startWithPreviousImage(run);
+        cluster.run("cd " + OlderBuild.previousRelease().checkout()
+                + " && helm install quorumgate docker/helm/quorumgate"
+                + " --set image.registry=registry.example.org,image.tag=old" + EXAMPLES + "password.yaml");
+        cluster.awaitRollout();
+        String certificate = cluster.run(READ_CERTIFICATE);
+
+        new PushWorkload(cluster).pushDuring(() -> {
+            cluster.run(Kubernetes.guideCommands("Upgrades and restarts").get(0));
+            cluster.awaitRollout();
+        });
+
+        assertThat(cluster.run("kubectl get statefulset quorumgate -o 'jsonpath={..image}'"))
+                .doesNotContain(":old");
+        assertThat(cluster.run(READ_CERTIFICATE)).isNotEmpty().isEqualTo(certificate);
+        assertPortsAreClosed(cluster, run);
+    }
+
+    @Test
     void manifestLeavesPlaintextClusterRunningUntilFullStop(TestRun run) throws Exception {
         Kubernetes cluster = startWithPreviousImage(run);
         // Like the manifest, but without certificates.
