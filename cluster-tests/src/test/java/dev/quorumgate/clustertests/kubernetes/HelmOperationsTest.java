@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.OlderBuild;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.kubernetes.Kubernetes;
 import dev.quorumgate.clustertests.harness.kubernetes.PushWorkload;
@@ -25,16 +24,10 @@ import org.junit.jupiter.api.Timeout;
 class HelmOperationsTest {
     @Test
     void noPushFailsDuringUpgradeRestartAndScaling(TestRun run) throws Exception {
-        OlderBuild older = OlderBuild.previousRelease();
         Kubernetes cluster = Kubernetes.start(run, 3);
-        cluster.run("""
-    cd %s
-    docker build -t registry.example.org/quorumgate:old && docker push registry.example.org/quorumgate:old
-    helm install quorumgate docker/helm/quorumgate --set image.registry=registry.example.org,image.tag=old \
-    --values=docker/helm/quorumgate/examples/password.yaml --set clusterTls.insecure=true
-    """.formatted(older.checkout()));
-        cluster.run(String.join(" && ", Kubernetes.guideCommands("Install").subList(0, 2)));
-        cluster.awaitRollout();
+        cluster.pushImage();
+        cluster.pushPreviousImage();
+        cluster.installPreviousRelease("--set clusterTls.insecure=true");
         PushWorkload jobs = new PushWorkload(cluster);
 
         List<String> upgrade = Kubernetes.guideCommands("Upgrades and restarts");

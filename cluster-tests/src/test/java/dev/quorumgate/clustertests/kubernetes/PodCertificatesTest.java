@@ -6,7 +6,6 @@ import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.ClusterTest;
-import dev.quorumgate.clustertests.harness.OlderBuild;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.kubernetes.Kubernetes;
@@ -95,10 +94,7 @@ class PodCertificatesTest {
     @Test
     void upgradeOfDefaultReleaseKeepsCertificateAndFailsNoPush(TestRun run) throws Exception {
         Kubernetes cluster = startWithPreviousImage(run);
-        cluster.run("cd " + OlderBuild.previousRelease().checkout()
-                + " && helm install quorumgate docker/helm/quorumgate"
-                + " --set image.registry=registry.example.org,image.tag=old" + EXAMPLES + "password.yaml");
-        cluster.awaitRollout();
+        cluster.installPreviousRelease("");
         String certificate = cluster.run(READ_CERTIFICATE);
 
         new PushWorkload(cluster).pushDuring(() -> {
@@ -116,10 +112,9 @@ class PodCertificatesTest {
     void manifestLeavesPlaintextClusterRunningUntilFullStop(TestRun run) throws Exception {
         Kubernetes cluster = startWithPreviousImage(run);
         // Like the manifest, but without certificates.
-        cluster.run(
-                "cd " + OlderBuild.previousRelease().checkout() + " && helm template quorumgate docker/helm/quorumgate"
-                        + " --set image.registry=registry.example.org,image.tag=old,clusterTls.insecure=true"
-                        + " | grep -vE '^ +(app.kubernetes.io/(instance|managed-by)|helm.sh/chart):' | kubectl apply -f -");
+        cluster.runInPreviousRelease("helm template quorumgate docker/helm/quorumgate"
+                + " --set image.registry=registry.example.org,image.tag=old,clusterTls.insecure=true"
+                + " | grep -vE '^ +(app.kubernetes.io/(instance|managed-by)|helm.sh/chart):' | kubectl apply -f -");
         cluster.awaitRollout();
         assertThat(runCli(cluster, "group list").exitCode()).as("control").isZero();
         assertThat(curl(cluster, "--http2-prior-knowledge http://" + POD + ":9191")
@@ -149,11 +144,7 @@ class PodCertificatesTest {
     void encryptsHopOfPreviousReleaseWithoutFailedPush(TestRun run) throws Exception {
         Kubernetes cluster = startWithPreviousImage(run);
         Path tls = createSecrets(cluster, run);
-        cluster.run("cd " + OlderBuild.previousRelease().checkout()
-                + " && helm install quorumgate docker/helm/quorumgate"
-                + " --set image.registry=registry.example.org,image.tag=old,balancer.tls.toPods=false" + EXAMPLES
-                + "{tls,node-tls,password}.yaml");
-        cluster.awaitRollout();
+        cluster.installPreviousRelease("--set balancer.tls.toPods=false" + EXAMPLES + "{tls,node-tls}.yaml");
         PushWorkload jobs = new PushWorkload(cluster, tls.resolve("ca.crt"));
         assertThat(curl(cluster, "-f http://" + POD + ":9091/-/ready").exitCode())
                 .as("control")
@@ -173,11 +164,9 @@ class PodCertificatesTest {
     }
 
     private static Kubernetes startWithPreviousImage(TestRun run) throws Exception {
-        Path checkout = OlderBuild.previousRelease().checkout();
         Kubernetes cluster = Kubernetes.start(run, 1);
         cluster.pushImage();
-        cluster.run("cd " + checkout + " && docker build -t registry.example.org/quorumgate:old"
-                + " && docker push registry.example.org/quorumgate:old");
+        cluster.pushPreviousImage();
         return cluster;
     }
 

@@ -94,7 +94,7 @@ public final class HistoryDelta {
         long senderBytesMax = format.remembersEachWriter() ? quota.senderBytesMax() : quota.senderBytes();
         while ((history.senders().bytes() > senderBytesMax || canUncrowdSenders())
                 && !work.hasUsedUnits(3 * EVICTION_STEPS_MAX)) {
-            work.spend(SendersDelta.estimateEvictionCost(history.senders()), 0);
+            work.spend(JobSenderTable.estimateEvictionCost(history.senders()), 0);
             Optional<Senders> smaller = evictOneSender(history.senders(), Long.MAX_VALUE);
             if (smaller.isEmpty()) {
                 return;

@@ -10,23 +10,21 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Adds one job's senders from a backup to the sender table, unless this cluster may have seen later values. Single-use. */
+/** Adds one job's senders from a backup, unless this cluster may have seen later values. Single-use. */
 public final class SenderImport {
     /** The key under which an imported row keeps the time of its last export before the backup. */
     private static final long IMPORTED_SEEN_NANOS = -103;
 
     private final HistoryDelta history;
     private final EntryWorkLimiter work;
-    private final SendersDelta delta;
-    private final int partition;
+    private final JobSenderTable jobTable;
     private final long timeNanos;
     private long importedBytes;
 
     public SenderImport(HistoryDelta history, EntryWorkLimiter work, String job, long timeNanos) {
         this.history = history;
         this.work = work;
-        this.delta = new SendersDelta(history, work, job, timeNanos);
-        this.partition = Senders.partitionOf(job);
+        this.jobTable = new JobSenderTable(history, work, job);
         this.timeNanos = timeNanos;
     }
 
@@ -41,7 +39,7 @@ public final class SenderImport {
         for (SavedSender sender : senders) {
             isKnown |= add(toRow(sender), replaces);
         }
-        delta.storeWithinQuota(history.senders(), history.senders().bytes() - importedBytes, Long.MAX_VALUE);
+        jobTable.storeWithinQuota(history.senders(), history.senders().bytes() - importedBytes, Long.MAX_VALUE);
         return isKnown;
     }
 
@@ -53,13 +51,13 @@ public final class SenderImport {
                 ByteBuffer.allocate(Long.BYTES).putLong(seenNanos).array());
         Sender row = new Sender(
                 saved.id(),
-                delta.jobId(),
+                jobTable.jobId(),
                 saved.startNanos(),
                 seenNanos,
                 saved.mayHaveBeenEvicted(),
                 0,
                 StreamValues.NONE.with(values));
-        work.spendExempt(EntryWorkLimiter.Kind.SENDERS, SendersDelta.SENDER_STEPS + values.size(), row.bytes());
+        work.spendExempt(EntryWorkLimiter.Kind.SENDERS, JobSenderTable.SENDER_STEPS + values.size(), row.bytes());
         return row;
     }
 
@@ -74,9 +72,9 @@ public final class SenderImport {
             if (!isReplaced && (row.seenNanos() <= baseNanos || known.seenNanos() != baseNanos)) {
                 return row.seenNanos() > baseNanos;
             }
-        } else if (delta.tombstoneSeenNanos(row.id()) != 0) {
+        } else if (jobTable.tombstoneSeenNanos(row.id()) != 0) {
             return true;
-        } else if (row.seenNanos() <= table.exportWatermarkNanos(partition)) {
+        } else if (row.seenNanos() <= jobTable.exportWatermarkNanos()) {
             return false; // its next export only sets a baseline
         }
         importedBytes += row.bytes();

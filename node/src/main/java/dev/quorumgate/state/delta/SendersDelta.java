@@ -1,10 +1,11 @@
 package dev.quorumgate.state.delta;
 
+import static dev.quorumgate.state.delta.JobSenderTable.SENDER_STEPS;
+
 import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.state.command.Command;
-import dev.quorumgate.state.senders.JobShares;
 import dev.quorumgate.state.senders.Row;
 import dev.quorumgate.state.senders.SendTime;
 import dev.quorumgate.state.senders.Sender;
@@ -14,7 +15,6 @@ import dev.quorumgate.state.senders.StreamValues;
 import dev.quorumgate.state.view.EntryWorkLimiter;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -28,24 +28,18 @@ import org.jspecify.annotations.Nullable;
  * for a rejected one. Single-use.
  */
 public final class SendersDelta {
-    static final long SENDER_STEPS = 40;
-
     private static final long POINT_STEPS = 10;
     private static final int DECODED_BYTES_PER_STEP = 4;
     private static final int JOBS_PER_STEP = 64;
-    private static final long TOMBSTONE_BYTES_PER_STEP = 8 * EntryWorkLimiter.BYTES_PER_UNIT;
 
     /** The size above which a metadata row is cleared, because each export copies the row. */
     private static final long METADATA_ROW_BYTES_MAX = 1 << 20;
-
-    /** The number of bytes that each export frees beyond what it adds, after the quota was lowered. */
-    private static final long EXTRA_FREED_BYTES = 16 << 10;
 
     private static final long INTERVAL_SECONDS_MAX = Duration.ofDays(1).toSeconds();
 
     private final HistoryDelta history;
     private final EntryWorkLimiter work;
-    private final int partition;
+    private final JobSenderTable table;
     private final int job;
     private final long timeNanos;
     private final SortedMap<Long, MutableRow> senders = new TreeMap<>();
@@ -109,14 +103,9 @@ public final class SendersDelta {
     public SendersDelta(HistoryDelta history, EntryWorkLimiter work, String job, long timeNanos) {
         this.history = history;
         this.work = work;
-        this.partition = Senders.partitionOf(job);
-        this.job = history.format().sharesTablesAmongJobs() ? JobShares.idOf(job) : partition;
+        this.table = new JobSenderTable(history, work, job);
+        this.job = table.jobId();
         this.timeNanos = timeNanos;
-    }
-
-    /** Returns the ID under which the table counts the job's rows. */
-    int jobId() {
-        return job;
     }
 
     /**
@@ -164,9 +153,8 @@ public final class SendersDelta {
         if (!openSenderRow(stream).original.mayHaveBeenEvicted() && stream.startNanos() > evictedNanos) {
             return Eviction.NONE;
         }
-        long lastExportNanos = Math.max(
-                Math.max(evictedNanos, tombstoneSeenNanos(stream.sender())),
-                history.senders().exportWatermarkNanos(partition));
+        long lastExportNanos =
+                Math.max(Math.max(evictedNanos, tombstoneSeenNanos(stream.sender())), table.exportWatermarkNanos());
         pendingSkippedPoints += CumulativeToDelta.hasPositiveCount(value) ? 1 : 0;
         return stream.timeNanos() > lastExportNanos ? Eviction.POSSIBLE : Eviction.DELAYED;
     }
@@ -270,14 +258,9 @@ public final class SendersDelta {
         commitOrDiscard(false);
     }
 
-    /**
-     * Returns the last export time from a sender's tombstone, or 0 if it has no tombstone. See
-     * {@link SenderTombstones#lastExportNanos}.
-     */
+    /** See {@link JobSenderTable#tombstoneSeenNanos}. */
     public long tombstoneSeenNanos(long id) {
-        work.spendExempt(
-                EntryWorkLimiter.Kind.SENDERS, 0, history.senders().tombstones().averagePageBytes() / 4);
-        return history.senders().tombstones().lastExportNanos(id);
+        return table.tombstoneSeenNanos(id);
     }
 
     /** Returns a sender's value as it was before this export, without updating the sender's last-seen time. */
@@ -338,7 +321,7 @@ public final class SendersDelta {
                                 job,
                                 stream.startNanos(),
                                 timeNanos,
-                                history.senders().mayHaveEvicted(partition, stream, timeNanos)
+                                history.senders().mayHaveEvicted(table.partition(), stream, timeNanos)
                                         || tombstoneSeenNanos(stream.sender()) != 0,
                                 0,
                                 StreamValues.NONE));
@@ -381,22 +364,7 @@ public final class SendersDelta {
             work.spendExempt(EntryWorkLimiter.Kind.SENDERS, SENDER_STEPS, 0);
             next = next.with(new Sender(exportId, job, 0, timeNanos, false, 0, StreamValues.NONE));
         }
-        storeWithinQuota(next, bytesBefore, bytesMax);
-    }
-
-    /** Stores a table that has grown from {@code bytesBefore}, and evicts up to that growth if it exceeds the quota. */
-    void storeWithinQuota(Senders table, long bytesBefore, long bytesMax) {
-        Senders next = table;
-        while (next.bytes() > bytesBefore - EXTRA_FREED_BYTES) {
-            long bytes = next.bytes();
-            Optional<Senders> smaller = history.evictOneSender(next, bytesMax);
-            if (smaller.isEmpty()) {
-                break;
-            }
-            next = smaller.get();
-            work.spendExempt(EntryWorkLimiter.Kind.SENDERS, estimateEvictionCost(next), bytes - next.bytes());
-        }
-        history.setSenders(next);
+        table.storeWithinQuota(next, bytesBefore, bytesMax);
     }
 
     /** Returns a row after this export. In a job without room, only a row that has not grown can stay repeating. */
@@ -416,11 +384,5 @@ public final class SendersDelta {
                 old.mayHaveBeenEvicted(),
                 fits ? intervalOf(row) : 0,
                 values);
-    }
-
-    static long estimateEvictionCost(Senders senders) {
-        return SENDER_STEPS
-                + (senders.partitions().size() + senders.tombstones().pages().size()) / 8
-                + senders.tombstones().averagePageBytes() / TOMBSTONE_BYTES_PER_STEP;
     }
 }

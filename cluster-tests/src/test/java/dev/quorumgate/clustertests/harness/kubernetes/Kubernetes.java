@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.quorumgate.clustertests.harness.Build;
 import dev.quorumgate.clustertests.harness.JavaCommand;
 import dev.quorumgate.clustertests.harness.NodeProcess;
+import dev.quorumgate.clustertests.harness.OlderBuild;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
@@ -124,6 +125,24 @@ public final class Kubernetes {
     /** Builds and pushes the image of this checkout, as the guide does. */
     public void pushImage() throws IOException, InterruptedException {
         run(String.join(" && ", guideCommands("Install").subList(0, 2)));
+    }
+
+    /** Builds and pushes the image of the previous release, with the tag {@code old}. */
+    public void pushPreviousImage() throws IOException, InterruptedException {
+        String image = "registry.example.org/quorumgate:old";
+        runInPreviousRelease("docker build -t " + image + " && docker push " + image);
+    }
+
+    /** Installs the chart of the previous release, with its example of a password, and waits for its pods. */
+    public void installPreviousRelease(String options) throws IOException, InterruptedException {
+        runInPreviousRelease("helm install quorumgate docker/helm/quorumgate"
+                + " --set image.registry=registry.example.org,image.tag=old"
+                + " --values=docker/helm/quorumgate/examples/password.yaml " + options);
+        awaitRollout();
+    }
+
+    public void runInPreviousRelease(String line) throws IOException, InterruptedException {
+        run("cd " + OlderBuild.previousRelease().checkout() + " && " + line);
     }
 
     /** Changes values of the Helm release, and returns Helm's output. */
