@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.push;
 
+import dev.quorumgate.state.command.Hint;
+import java.util.Optional;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -43,6 +45,22 @@ public record Ping(
 
     private static final int BYTES_PER_CHARACTER_MAX = 3;
 
+    /** A longer body is output, because it exceeds what servers accept as a query. */
+    private static final int FORM_BYTES_MAX = 8192;
+
+    /** Completes a ping with the parameters in its body. */
+    @FunctionalInterface
+    public interface FormReader {
+        /** Returns the whole ping, or empty if the body is the run's output. */
+        Optional<Ping> read(String body);
+    }
+
+    /** A ping with the output of its run. */
+    record WithOutput(Ping ping, String output) {}
+
+    /** A ping that is durable on a quorum, with the parameters of its body. */
+    public record Stored(Ping ping, Optional<Hint> hint) {}
+
     Command.Ping toCommand(String output, PushPolicy rules, Client client) {
         long id = runId.isEmpty()
                 ? client.idempotencyKey()
@@ -66,21 +84,31 @@ public record Ping(
                 client.remoteAddress());
     }
 
-    /**
-     * Returns the tail of the body as the run's output, because programs print their errors last. Returns an empty
-     * string for a successful run.
-     */
-    String extractOutput(PushBody body) {
-        if (signal == Command.Signal.EXIT && exitCode == 0) {
-            return "";
-        }
+    /** Reads the body as parameters, or else as output. Keeps its tail, because programs print their errors last. */
+    WithOutput read(PushBody body, FormReader forms) {
+        String tail = readTail(body);
+        Optional<Ping> complete =
+                body.length() == 0 || body.length() > FORM_BYTES_MAX ? Optional.empty() : forms.read(tail);
+        Ping ping = complete.orElse(this);
+        return new WithOutput(ping, ping.toOutput(complete.isPresent() || tail.isEmpty() ? ping.message : tail));
+    }
+
+    private static String readTail(PushBody body) {
+        int length = Math.max(FORM_BYTES_MAX, BYTES_PER_CHARACTER_MAX * PingHistory.OUTPUT_LENGTH_MAX);
         try (InputStream bytes = body.stream()) {
-            bytes.skipNBytes(Math.max(0, body.length() - BYTES_PER_CHARACTER_MAX * PingHistory.OUTPUT_LENGTH_MAX));
-            String raw = body.length() == 0 ? message : new String(bytes.readAllBytes(), StandardCharsets.UTF_8);
-            String normalized = raw.replaceAll("\r\n?", "\n");
-            return Utf16.lastChars(UNPRINTABLE.matcher(normalized).replaceAll(""), PingHistory.OUTPUT_LENGTH_MAX);
+            bytes.skipNBytes(Math.max(0, body.length() - length));
+            return new String(bytes.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Returns printable output, or an empty string for a successful run. */
+    private String toOutput(String text) {
+        return signal == Command.Signal.EXIT && exitCode == 0
+                ? ""
+                : Utf16.lastChars(
+                        UNPRINTABLE.matcher(text.replaceAll("\r\n?", "\n")).replaceAll(""),
+                        PingHistory.OUTPUT_LENGTH_MAX);
     }
 }

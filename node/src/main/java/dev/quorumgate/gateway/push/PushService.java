@@ -90,35 +90,37 @@ public final class PushService {
     }
 
     private CompletableFuture<PushResult> recordAndRedact(Client client, PushResult result) {
-        recordIfAnonymous(client, result);
-        return refusals.record(client, result).thenCompose(recorded -> redact(client, recorded));
-    }
-
-    private PushResult recordIfAnonymous(Client client, PushResult result) {
         if (result instanceof PushResult.Accepted accepted) {
             accepted.keys().forEach(key -> refusals.recordIfAnonymous(client, key));
         }
-        return result;
+        return refusals.record(client, result).thenCompose(recorded -> redact(client, recorded));
     }
 
     /** Removes what the state machine has said about other groups and hosts, unless the sender may see it. */
     private CompletableFuture<PushResult> redact(Client client, PushResult result) {
-        if (result instanceof PushResult.Refused refused && refused.reason().isFromStateMachine()) {
-            return AccessControl.resolveRedactor(reader, client)
-                    .thenApply(
-                            redactor -> new PushResult.Refused(refused.refusal().redact(redactor), refused.size()));
+        if (result instanceof PushResult.Accepted accepted) {
+            return redact(client, accepted.keys(), accepted.hint())
+                    .thenApply(hint -> new PushResult.Accepted(accepted.keys(), hint, accepted.size()));
         }
-        if (result instanceof PushResult.Accepted accepted
-                && accepted.hint().orElse(null) instanceof Hint.AlternatingSources hint) {
-            return AccessControl.resolveRedactor(reader, client)
-                    // The hint does not say which of several groups it is about.
-                    .thenApply(redactor -> accepted.keys().stream().allMatch(redactor.permissions()::canReadDetails)
-                            ? hint.otherHost()
-                            : "")
-                    .thenApply(host -> new PushResult.Accepted(
-                            accepted.keys(), Optional.of(new Hint.AlternatingSources(host)), accepted.size()));
+        PushResult.Refused refused = (PushResult.Refused) result;
+        return redact(client, refused.refusal()).thenApply(refusal -> new PushResult.Refused(refusal, refused.size()));
+    }
+
+    private CompletableFuture<RequestException> redact(Client client, RequestException refusal) {
+        return refusal.reason().isFromStateMachine()
+                ? AccessControl.resolveRedactor(reader, client).thenApply(refusal::redact)
+                : CompletableFuture.completedFuture(refusal);
+    }
+
+    private CompletableFuture<Optional<Hint>> redact(Client client, List<GroupingKey> keys, Optional<Hint> hint) {
+        if (!(hint.orElse(null) instanceof Hint.AlternatingSources)) {
+            return CompletableFuture.completedFuture(hint);
         }
-        return CompletableFuture.completedFuture(result);
+        return AccessControl.resolveRedactor(reader, client)
+                // The hint does not say which of several groups it is about.
+                .thenApply(redactor -> keys.stream().allMatch(redactor.permissions()::canReadDetails)
+                        ? hint
+                        : Optional.of(new Hint.AlternatingSources("")));
     }
 
     /**
@@ -141,36 +143,44 @@ public final class PushService {
     }
 
     /**
-     * Stores a ping. If only the body cannot be read, the run is still recorded, and the result is the body's
-     * rejection.
+     * Stores a ping, or fails with {@link RequestException}. If only the body cannot be read, the run is still
+     * recorded, and the failure is the body's rejection.
      */
-    public CompletableFuture<PushResult> ping(Client client, Ping ping, RawBody body) {
+    public CompletableFuture<Ping.Stored> ping(Client client, Ping ping, Ping.FormReader forms, RawBody body) {
         GroupingKey key = ping.key();
         ParseLimits.Usage usage = limits.newUsage(client);
-        Function<String, CompletableFuture<PushResult>> append =
-                output -> appender.append(client, ping.toCommand(output, settings.rules(), client))
-                        .thenApply(outcome -> toResultOrThrow(key, outcome, usage));
         return requirePermission(client, key)
                 .thenRun(() -> checkLabelLimits(key))
                 .thenCompose(allowed -> body.reader()
                         .get()
                         .thenCompose(bytes -> usage.parse(
                                 bytes,
-                                () -> ping.extractOutput(decompressBody(client, bytes, body, usage::acquireForBody))))
-                        .exceptionallyCompose(failure -> storePingWithoutOutput(unwrapRefusal(failure), append)))
-                .thenCompose(append)
-                .exceptionally(failure -> toRefusedResult(
-                        recordRefusal(client, unwrapRefusal(failure).withGroup(key)), usage))
-                .thenCompose(result -> redact(client, recordIfAnonymous(client, result)));
+                                () -> ping.read(decompressBody(client, bytes, body, usage::acquireForBody), forms)))
+                        .exceptionallyCompose(failure -> storePingWithoutOutput(client, ping, unwrapRefusal(failure))))
+                .thenCompose(read -> storePing(client, read.ping(), read.output()))
+                .exceptionallyCompose(failure -> redact(client, recordRefusal(client, unwrapRefusal(failure).withGroup(key)))
+                        .thenApply(refusal -> {
+                            throw refusal;
+                        }));
+    }
+
+    private CompletableFuture<Ping.Stored> storePing(Client client, Ping ping, String output) {
+        return appender.append(client, ping.toCommand(output, settings.rules(), client))
+                .thenCompose(outcome -> {
+                    Optional<Hint> hint = hintOrThrow(outcome);
+                    refusals.recordIfAnonymous(client, ping.key());
+                    return redact(client, List.of(ping.key()), hint);
+                })
+                .thenApply(hint -> new Ping.Stored(ping, hint));
     }
 
     /** Stores a ping whose body could not be read, and then fails with the body's error. */
-    private static CompletableFuture<String> storePingWithoutOutput(
-            RequestException bodyError, Function<String, CompletableFuture<PushResult>> append) {
+    private CompletableFuture<Ping.WithOutput> storePingWithoutOutput(
+            Client client, Ping ping, RequestException bodyError) {
         if (bodyError.reason() == RefusalReason.UNAVAILABLE) {
             throw bodyError; // the client will retry
         }
-        return append.apply("(the output could not be read: " + bodyError.message() + ")")
+        return storePing(client, ping, "(the output could not be read: " + bodyError.message() + ")")
                 .thenApply(stored -> {
                     throw new RequestException(
                             bodyError.reason(), "the ping was stored without its output: " + bodyError.message());
@@ -217,7 +227,7 @@ public final class PushService {
                         bytes,
                         () -> buildCommand(client, push, decompressBody(client, bytes, body, usage::acquire), usage)))
                 .thenCompose(append)
-                .thenApply(outcome -> toResultOrThrow(key, outcome, usage))
+                .thenApply(outcome -> toResultOrThrow(List.of(key), outcome, usage))
                 .exceptionally(failure -> toRefusedResult(unwrapRefusal(failure).withGroup(key), usage));
     }
 
@@ -272,11 +282,11 @@ public final class PushService {
         return ((Command.Push) command).asImport(times);
     }
 
-    private static PushResult toResultOrThrow(GroupingKey key, Outcome outcome, ParseLimits.Usage usage) {
+    private static Optional<Hint> hintOrThrow(Outcome outcome) {
         if (outcome instanceof Outcome.Rejected rejected) {
             throw RequestException.of(rejected);
         }
-        return toAcceptedResult(List.of(key), outcome, usage);
+        return outcome instanceof Outcome.Accepted accepted ? accepted.hint() : Optional.empty();
     }
 
     /** Stores pushes to several groups atomically. */
@@ -284,7 +294,7 @@ public final class PushService {
         ParseLimits.Usage usage = limits.newUsage(client);
         return parseMultiPush(client, body, itemReader, usage)
                 .thenCompose(multiPush -> appender.append(client, multiPush.toCommand())
-                        .thenApply(outcome -> toAcceptedResult(multiPush.acceptedKeysOrThrow(outcome), outcome, usage)))
+                        .thenApply(outcome -> toResultOrThrow(multiPush.acceptedKeysOrThrow(outcome), outcome, usage)))
                 .exceptionally(failure -> toRefusedResult(unwrapRefusal(failure), usage))
                 .thenCompose(result -> recordAndRedact(client, result));
     }
@@ -410,11 +420,8 @@ public final class PushService {
                 .thenCompose(result -> refusals.recordResource(client, result));
     }
 
-    private static PushResult toAcceptedResult(List<GroupingKey> keys, Outcome outcome, ParseLimits.Usage usage) {
-        return new PushResult.Accepted(
-                keys,
-                outcome instanceof Outcome.Accepted accepted ? accepted.hint() : Optional.empty(),
-                usage.parsedSize());
+    private static PushResult toResultOrThrow(List<GroupingKey> keys, Outcome outcome, ParseLimits.Usage usage) {
+        return new PushResult.Accepted(keys, hintOrThrow(outcome), usage.parsedSize());
     }
 
     private static PushResult toRefusedResult(RequestException refusal, ParseLimits.Usage usage) {

@@ -135,12 +135,10 @@ final class EntryParser {
         if (entry.hasList(SCHEDULE) && entry.readScalarList(SCHEDULE).isEmpty()) {
             entry.reject(SCHEDULE, "expected at least one line");
         }
-        String zone =
-                entry.readScalar(TIMEZONE).flatMap(RuleValueParser::parseZone).orElse("UTC");
+        Optional<String> zone = entry.readScalar(TIMEZONE).flatMap(RuleValueParser::parseZone);
         return Optional.of(readScalarOrList(entry, SCHEDULE))
                 .filter(lines -> !lines.isEmpty())
-                .flatMap(RuleValueParser::parseCron)
-                .map(cron -> ScheduleSpec.ofCron(cron, zone))
+                .flatMap(lines -> RuleValueParser.parseCron(lines, zone))
                 .or(() -> entry.readScalar(EXPECTED_EVERY)
                         .flatMap(RuleValueParser::parseDurationOrNever)
                         .map(ScheduleSpec::ofInterval));

@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.rules;
 
+import java.util.stream.Collectors;
+import java.util.Set;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.schedule.Cron;
 import dev.quorumgate.metrics.format.GoQuote;
@@ -19,6 +21,9 @@ import java.util.stream.Stream;
  * client tools add their own.
  */
 public final class JobSettingsParser {
+    public static final Set<String> NAMES =
+            Set.of("schedule", "timezone", "expected_every", "grace", "max_duration", "fail_after", "run_labels");
+
     private static final String NONE = "none";
     private static final int SCHEDULE_LENGTH_MAX = 300;
     private static final int RUN_LABELS_MAX = 10;
@@ -125,7 +130,7 @@ public final class JobSettingsParser {
             errors.add("schedule is ignored, because its time zone is unknown");
         } else {
             try {
-                return Optional.of(ScheduleSpec.ofCron(Cron.parse(text).toString(), zone.orElse("UTC")));
+                return Optional.of(ZonedCronParser.parse(text, zone));
             } catch (IllegalArgumentException e) {
                 errors.add("schedule: " + e.getMessage());
             }
@@ -154,7 +159,12 @@ public final class JobSettingsParser {
         return value;
     }
 
+    /** Joins the values of a repeated parameter. One that is empty or repeats another adds nothing. */
     private String readParameter(String name) {
-        return String.join(";", parameters.getOrDefault(name, List.of())).strip();
+        return parameters.getOrDefault(name, List.of()).stream()
+                .map(String::strip)
+                .filter(value -> !value.isEmpty())
+                .distinct()
+                .collect(Collectors.joining(";"));
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.rules;
 
+import dev.quorumgate.state.rules.ScheduleSpec;
 import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.common.yaml.YamlMapping;
 import dev.quorumgate.gateway.checks.AlertLabels;
@@ -79,12 +80,11 @@ final class RuleValueParser {
                 .filter(time -> (time.isZero() || time.toSeconds() >= 1) && time.compareTo(DURATION_MAX) <= 0);
     }
 
-    static Optional<String> parseCron(List<YamlMapping.Scalar> lines) {
+    static Optional<ScheduleSpec> parseCron(List<YamlMapping.Scalar> lines, Optional<String> zone) {
         YamlMapping.Scalar text = lines.get(0);
         try {
-            return Optional.of(
-                    Cron.parse(lines.stream().map(YamlMapping.Scalar::value).collect(Collectors.joining(";")))
-                            .toString());
+            return Optional.of(ZonedCronParser.parse(
+                    lines.stream().map(YamlMapping.Scalar::value).collect(Collectors.joining(";")), zone));
         } catch (IllegalArgumentException e) {
             text.reject(String.valueOf(e.getMessage()));
             return Optional.empty();

@@ -13,7 +13,6 @@ import java.util.regex.Pattern;
  * cron dialects with different semantics are rejected with an explanation.
  */
 final class CrontabLine {
-    private static final Pattern TIME_ZONE_PREFIX = Pattern.compile("(cron_)?tz=.*");
     private static final Pattern AWS_SYNTAX = Pattern.compile("(\\S+ ){2}(\\? \\S+ \\S+|\\S+ \\S+ \\?) \\S+");
     private static final Pattern JENKINS_SYNTAX = Pattern.compile(".*\\bh\\b.*");
     private static final Pattern QUARTZ_SYNTAX =
@@ -131,9 +130,6 @@ final class CrontabLine {
 
     private static Optional<String> explainUnsupportedSyntax(String text, int fieldCount) {
         String sundayHint = "Sunday as 1, so 2-6 there is mon-fri here; write the days as names";
-        if (TIME_ZONE_PREFIX.matcher(text).matches()) {
-            return Optional.of("set the time zone with the key timezone");
-        }
         if (text.startsWith("@every") || text.startsWith("rate(")) {
             return Optional.of(
                     "this is an interval as in Go's cron or AWS, which has no fixed times; use a setting such as expected_every: 1h");

@@ -64,7 +64,7 @@ final class OnCalendarLine {
                     "expected systemd's days of the week, date and time, such as 'Mon..Fri *-*-* 03:00'");
         }
         if (line.group("zone") != null) {
-            throw new IllegalArgumentException("set the time zone with the key timezone");
+            throw new IllegalArgumentException("the time zone is unknown; write its IANA name, such as Europe/Berlin");
         }
         if (!fieldOrDefault(line, "year", "*").equals("*")) {
             throw new IllegalArgumentException("a schedule repeats forever, so its year must be *");

@@ -1,5 +1,9 @@
 package dev.quorumgate.http.push;
 
+import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.metrics.model.GroupingKey;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import dev.quorumgate.gateway.push.Ping;
 import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
@@ -35,9 +39,9 @@ public final class PingHandler implements Handler {
         ctx.header(Header.CACHE_CONTROL, "no-store");
         ctx.header("Ping-Body-Limit", Integer.toString(PingHistory.OUTPUT_LENGTH_MAX));
         Client client = Requests.clientOf(ctx);
-        PingParser.ParsedPing parsed;
+        PingParser parser;
         try {
-            parsed = PingParser.parse(
+            parser = PingParser.forUrl(
                     Requests.path(ctx),
                     Objects.requireNonNullElse(ctx.queryString(), ""),
                     Requests.header(ctx, Header.USER_AGENT),
@@ -45,23 +49,37 @@ public final class PingHandler implements Handler {
         } catch (RequestException malformed) {
             throw service.recordRefusal(client, malformed);
         }
-        Ping ping = parsed.ping();
-        ctx.future(() -> service.ping(client, ping, bodies.bodyOf(ctx)).thenAccept(result -> {
-            if (result instanceof PushResult.Refused refused) {
-                throw refused.refusal();
-            }
-            Optional<Hint> hint = ((PushResult.Accepted) result).hint();
-            HintHeader.add(ctx, ping.key(), hint);
-            String warnings =
-                    parsed.warning().map(PingHandler::formatWarningLine).orElse("")
-                            + (hint.orElse(null) instanceof Hint.MetricNotice warning
-                                    ? formatWarningLine(warning.message())
-                                    : "");
-            PlainResponse.sendText(ctx, 200, warnings.isEmpty() ? "OK" : "OK\n" + warnings);
-        }));
+        Ping.FormReader form = ctx.isFormUrlencoded() ? parser::parseWithForm : body -> Optional.empty();
+        ctx.future(() -> service.ping(client, parser.parse(), form, bodies.bodyOf(ctx))
+                .thenAccept(stored -> respond(ctx, stored)));
     }
 
-    private static String formatWarningLine(String warning) {
-        return "warning: " + warning + "\n";
+    private static void respond(Context ctx, Ping.Stored stored) {
+        HintHeader.add(ctx, stored.ping().key(), stored.hint());
+        String warnings = Stream.concat(
+                        findWarning(stored.ping()).stream(),
+                        stored.hint().stream()
+                                .flatMap(hint -> hint instanceof Hint.MetricNotice notice
+                                        ? Stream.of(notice.message())
+                                        : Stream.empty()))
+                .map(warning -> "warning: " + warning + "\n")
+                .collect(Collectors.joining());
+        PlainResponse.sendText(ctx, 200, warnings.isEmpty() ? "OK" : "OK\n" + warnings);
+    }
+
+    /** Returns a warning if the ping's effect may not be what the sender intended. */
+    private static Optional<String> findWarning(Ping ping) {
+        if (!ping.failureReason().isEmpty()) {
+            return Optional.of("this ping counts as a failure: " + ping.failureReason());
+        }
+        GroupingKey key = ping.key();
+        return ping.settings()
+                .runLabels()
+                .filter(runLabels -> !runLabels.isEmpty()
+                        && key.labels().size() > 1
+                        && runLabels.stream()
+                                .noneMatch(
+                                        name -> key.hasLabel(name) || name.isEmpty() || name.equals(JobSettings.HOST)))
+                .map(runLabels -> "run_labels names no label of this ping; check its spelling");
     }
 }

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /**
  * The group and the result that a ping's path names. Labels are name-value pairs, so an unpaired last segment is the
- * result. A failure goes to the group that the same sender's success would go to, so that its next success clears it.
+ * result. A last pair that may be a label or a result stays a label, and the ping is a failure that says so.
  */
 record PingPath(GroupingKey key, Optional<PingResult> result) {
     static final String BASE = "/ping";
@@ -26,9 +26,6 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
 
     /** Matches label values that are more likely a suffix, after a segment too many or too few. */
     private static final Pattern MISPLACED_SUFFIX = Pattern.compile("(?i:start|fail|failed|failure)|KILL|TERM");
-
-    /** The failures of GitHub and GitLab, which report a success as a word too. */
-    private static final Set<String> CI_FAILURES = Set.of("failure", "failed");
 
     /** Matches a host name such as {@code db1} in the place of a label name. */
     private static final Pattern HOST_NAME = Pattern.compile("[^@]*\\d");
@@ -50,9 +47,6 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
         List<String> segments =
                 new ArrayList<>(List.of(path.decoded().replaceFirst("/$", "").split("/", -1)));
         segments.subList(0, 2).clear(); // the empty segment before the first slash, and "ping"
-        if (hasPingKeyAsJob(segments)) {
-            segments.remove(0);
-        }
         if (segments.size() >= 2 && Set.of("job", "job@base64").contains(segments.get(0))) {
             return segments;
         }
@@ -73,15 +67,6 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
                     "job name is required\na ping goes to /ping/job/JOB, or as in Healthchecks to /ping/UUID or /ping/KEY/SLUG, where KEY has 22 characters");
         }
         return segments;
-    }
-
-    /** Detects a Healthchecks client whose base URL is {@code /ping/job}. Its slug would be read as a label name. */
-    private static boolean hasPingKeyAsJob(List<String> segments) {
-        boolean endsAfterSlug = segments.size() == 3
-                ? PingResult.parseSuffix(segments.get(2)).isEmpty()
-                : segments.size() == 4
-                        && PingResult.parseHealthchecksSuffix(segments.get(3)).isPresent();
-        return endsAfterSlug && segments.get(0).equals(GroupingKey.JOB) && PingKeys.isMisplacedKey(segments.get(1));
     }
 
     /** {@code /KEY/fail} lacks its slug, and must not be a success of the job "fail". */
@@ -110,9 +95,10 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
             case "fail" -> Optional.of(PingResult.misplaced(text));
             // These are also ordinary label names, as in /state/CA or /state/0.
             case "s" -> Optional.empty();
-            case "state" ->
-                PingResult.parseParameter(name, value, text).filter(state -> state.isReadable() && !value.equals("0"));
-            default -> PingResult.parseParameter(name, value, text);
+            case "state", "success" ->
+                ResultParameter.parse(name, value, text)
+                        .filter(state -> state.isReadable() && !PingResult.NUMBER.matcher(value).matches());
+            default -> ResultParameter.parse(name, value, text);
         };
         if (result.isPresent()) {
             segments.subList(last - 1, last + 1).clear();
@@ -120,12 +106,9 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
         }
         // runitor always ends its path with the result.
         boolean precedesResult = HOST_NAME.matcher(name).matches() || userAgent.startsWith("runitor");
-        if (MISPLACED_SUFFIX.matcher(value.strip()).matches()
-                || (precedesResult && PingResult.looksLikeFailure(value))) {
-            segments.set(last, CI_FAILURES.contains(value.strip()) ? "success" : "0");
-            return Optional.of(PingResult.misplaced(text));
-        }
-        return Optional.empty();
+        return MISPLACED_SUFFIX.matcher(value.strip()).matches() || (precedesResult && PingResult.looksLikeFailure(value))
+                ? Optional.of(PingResult.misplaced(text))
+                : Optional.empty();
     }
 
     private static String decode(String segment) {

@@ -1,5 +1,7 @@
 package dev.quorumgate.http.push;
 
+import java.util.stream.Stream;
+import java.util.TreeMap;
 import com.google.common.base.Splitter;
 import dev.quorumgate.http.server.QueryString;
 import java.util.ArrayList;
@@ -14,9 +16,9 @@ import java.util.stream.Collectors;
  * that already has one, as in {@code ?expected_every=1d/fail?create=1}. Any other question mark is literal, for example
  * in a message or a cron field.
  *
- * @param result the result of the whole ping
+ * @param result the result of the whole ping, or empty if it reports none
  */
-record PingQuery(Map<String, List<String>> parameters, PingResult result) {
+record PingQuery(Map<String, List<String>> parameters, Optional<PingResult> result) {
     /**
      * Matches parameters whose values never contain a query string. A run ID that starts with {@code http} is excluded,
      * because it may be a build URL.
@@ -58,22 +60,39 @@ record PingQuery(Map<String, List<String>> parameters, PingResult result) {
         Map<String, List<String>> parameters = split(query);
         List<PingResult> results = new ArrayList<>();
         pathResult.ifPresent(results::add);
-        parameters.forEach((name, values) -> {
-            if (pathResult.isEmpty()) {
-                values.replaceAll(value -> removeSuffix(name, value, results));
-            }
-            for (String value : values) {
-                PingResult.parseParameter(name, value, name + "=" + value)
-                        .filter(result -> pathResult.isEmpty() || isClearFailure(name, value, result))
-                        .ifPresent(results::add);
-            }
-        });
+        if (pathResult.isEmpty()) {
+            parameters.forEach((name, values) -> values.replaceAll(value -> removeSuffix(name, value, results)));
+        }
+        results.addAll(findResults(parameters, pathResult.isPresent()));
         return new PingQuery(
-                parameters,
-                results.stream()
-                        .reduce(PingResult::merge)
-                        .or(() -> findPossibleFailure(query))
-                        .orElse(PingResult.SUCCESS));
+                parameters, results.stream().reduce(PingResult::merge).or(() -> findPossibleFailure(query)));
+    }
+
+    /** Reads parameters to which no client has appended a suffix. */
+    static PingQuery of(Map<String, List<String>> parameters) {
+        return new PingQuery(parameters, findResults(parameters, false).stream().reduce(PingResult::merge));
+    }
+
+    /** Returns these parameters followed by the others, and the first result. */
+    PingQuery plus(PingQuery other) {
+        Map<String, List<String>> all = new TreeMap<>(parameters);
+        other.parameters.forEach((name, values) -> all.merge(
+                name, values, (first, second) -> Stream.concat(first.stream(), second.stream()).toList()));
+        return new PingQuery(all, result.or(other::result));
+    }
+
+    private static List<PingResult> findResults(Map<String, List<String>> parameters, boolean followsSuffix) {
+        List<PingResult> results = new ArrayList<>();
+        parameters.forEach((name, values) -> values.forEach(value -> ResultParameter.parse(name, value, name + "=" + value)
+                .filter(result -> !followsSuffix || isClearFailure(name, value, result))
+                .ifPresent(results::add)));
+        // Uptime Kuma has no start, so borgmatic reports one as "up", and names it in the message.
+        if (!followsSuffix
+                && parameters.getOrDefault("status", List.of()).contains("up")
+                && parameters.getOrDefault("msg", List.of()).contains("start")) {
+            results.add(PingResult.START);
+        }
+        return results;
     }
 
     private static Map<String, List<String>> split(String query) {
@@ -90,7 +109,7 @@ record PingQuery(Map<String, List<String>> parameters, PingResult result) {
     private static boolean isClearFailure(String name, String value, PingResult result) {
         return result.isFailure()
                 && result.isReadable()
-                && (PingResult.isExitCodeName(name)
+                && (ResultParameter.find(name).equals(Optional.of(ResultParameter.EXIT_CODE))
                         || !PingResult.NUMBER.matcher(value.strip()).matches());
     }
 

@@ -73,11 +73,10 @@ class CronTest {
             H 2 * * * | Jenkins cron syntax, where H is a hash
             @every 1h | expected_every: 1h
             0 3 * * * backup.sh | got 6
-            daily Europe/Berlin | with the key timezone
+            daily Europe/Bern | the time zone is unknown
             2027-*-* 03:00 | its year must be *
             *:*/15 | a step such as 0/5
             @reboot                | or @daily
-            CRON_TZ=UTC 0 3 * * *  | with the key timezone
             60 * * * *             | '60' is not a valid minute; write 0 to 59
             */0 * * * *            | '*/0' is not a valid minute
             */90 * * * *           | a step up to */60

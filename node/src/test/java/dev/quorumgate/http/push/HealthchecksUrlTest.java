@@ -46,10 +46,7 @@ class HealthchecksUrlTest {
         UUID + "/, '', " + UUID,
         KEY + "/db-backup, ?create=1, db-backup",
         KEY + "/db-backup, %0D, db-backup",
-        "-_OOd6xF4MMNuCEnzTU01w/backup, /0, backup",
-        "job/" + KEY + "/db-backup, /0, db-backup",
-        "job/" + KEY + "/db-backup, '', db-backup",
-        "job/p7mhd0x2kq9vbn4wz8rt1c/backup, /0, backup"
+        "-_OOd6xF4MMNuCEnzTU01w/backup, /0, backup"
     })
     void recordsStartFailureAndSuccessInOneCheck(String path, String success, String job) throws IOException {
         scene.backdate("4M").get("/ping/" + path + "/start");
@@ -80,8 +77,6 @@ class HealthchecksUrlTest {
         KEY + "/payroll, KEY/payroll, 403",
         KEY + ", KEY, 400",
         "/" + KEY + "/payroll, /KEY/payroll, 400",
-        "job//" + KEY + "/payroll, job//KEY/payroll, 400",
-        "job/" + KEY + "/payroll/0, job/KEY/payroll/0, 403",
         "job/nightly-database-dumps/0, job/nightly-database-dumps/0, 403"
     })
     void refusedPushesAndLogsHideKeyButNotJobOfSameLength(String path, String shown, int status) throws IOException {
@@ -119,20 +114,12 @@ class HealthchecksUrlTest {
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "nightly-database-dumps",
-                "NightlyDatabaseBackups",
-                "DB_BACKUP_PROD_NIGHT01",
-                "nightly-DB-backup-prod",
-                "elasticsearchsnapshots",
-                "nightlyDBBackupForProd"
-            })
-    void jobNameOfTheLengthOfAKeyKeepsItsLabel(String job) throws IOException {
+    @ValueSource(strings = {"nightly-database-dumps", "exportOrdersToBigQuery", KEY})
+    void segmentAfterJobIsAlwaysTheJob(String job) throws IOException {
         assertThat(job).hasSameSizeAs(KEY);
-        server.get("/ping/job/" + job + "/shard/1");
+        server.get("/ping/job/" + job + "/aborted");
 
-        assertThat(scene.jobStates()).containsExactly(job + " new");
+        assertThat(scene.jobStates()).singleElement().asString().startsWith(job + " failing");
     }
 
     @ParameterizedTest

@@ -1,5 +1,8 @@
 package dev.quorumgate.http.push;
 
+import dev.quorumgate.gateway.rules.InvalidRulesException;
+import dev.quorumgate.state.rules.ScheduleSpec;
+import dev.quorumgate.metrics.format.GoQuote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.gateway.jobs.JobEvaluator;
@@ -143,6 +146,10 @@ class JobSettingsTest {
             schedule=daily&tz=UTC               | write timezone instead of tz
             schedule=daily&timezon=Asia/Tokyo   | write timezone instead of timezon
             timezone=UTC                        | timezone needs schedule
+            schedule=daily+UTC&timezone=CET     | the time zones CET and UTC conflict
+            schedule=3:00+UTC&schedule=4:00+CET | the time zones UTC and CET conflict
+            schedule=TZ=Mars+0+3+*+*+*          | got 'Mars'
+            schedule=daily+Mars                 | the time zone is unknown
             """)
     void failedAttemptToStateScheduleNamesItsMistake(String query, String mistake) {
         JobSettingsParser.Result result = JobSettingsParser.parse(QueryString.parse(query));
@@ -166,6 +173,32 @@ class JobSettingsTest {
     void otherParametersAreNoFailedSchedule(String query) {
         assertThat(JobSettingsParser.parse(QueryString.parse(query)).scheduleError())
                 .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            *-*-* 02:00:00 UTC                    | ''      | *-*-* 02:00:00 | UTC
+            Mon-Sat 3:00 Europe/Berlin            | ''      | Mon-Sat 3:00   | Europe/Berlin
+            daily utc                             | Etc/UTC | daily          | Etc/UTC
+            CRON_TZ=America/Chicago 0 9 * * *     | ''      | 0 9 * * *      | America/Chicago
+            TZ="Asia/Tokyo"\\r\\n0 9 * * mon\\r\\n | ''      | 0 9 * * mon    | Asia/Tokyo
+            3:00 CET; 15:00 CET                   | CET     | 3:00; 15:00    | CET
+            0 9 * * sat                           | CET     | 0 9 * * sat    | CET
+            """)
+    void zoneInScheduleAppliesInPingsAndRules(String text, String timezone, String cron, String zone)
+            throws InvalidRulesException {
+        String schedule = text.translateEscapes();
+        JobSettingsParser.Result ping = JobSettingsParser.parse(
+                timezone.isEmpty()
+                        ? Map.of("schedule", List.of(schedule))
+                        : Map.of("schedule", List.of(schedule), "timezone", List.of(timezone)));
+        String rule = "rules: [{match: '{}', schedule: " + GoQuote.quote(schedule)
+                + (timezone.isEmpty() ? "" : ", timezone: " + timezone) + "}]";
+
+        assertThat(ping.error()).isEmpty();
+        assertThat(ping.settings().schedule()).contains(ScheduleSpec.ofCron(cron, zone));
+        assertThat(RulesParser.parse(rule).list().get(0).schedule())
+                .isEqualTo(ping.settings().schedule());
     }
 
     @Test

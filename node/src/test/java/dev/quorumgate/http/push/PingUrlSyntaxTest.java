@@ -1,5 +1,6 @@
 package dev.quorumgate.http.push;
 
+import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.gateway.push.Ping;
@@ -138,7 +139,27 @@ class PingUrlSyntaxTest {
         "/level/error, ok",
         "/exit_code/0, ok",
         "/shard/1, ok",
-        "/stage/start/0, ok"
+        "/stage/start/0, ok",
+        "?success=false&error=disk+full, failed",
+        "?success=0, failed",
+        "?success=No, failed",
+        "?success=1, ok",
+        "?success=yes, ok",
+        "?success=42, ok",
+        "/0?success=false, failed",
+        "/0?success=0, ok",
+        "/success/false, failed",
+        "/success/1, ok",
+        "?return_code=1, failed",
+        "?returnCode=0, ok",
+        "?_s=1, ok",
+        "?status=true&msg=OK&ping=, ok",
+        "?status=up&msg=start, ''",
+        "?expected_every=1d?status=up&msg=start, ''",
+        "?status=up&msg=OK&ping=?status=up&msg=start, ''",
+        "?status=down&msg=start, failed",
+        "/0?status=up&msg=start, ok",
+        "?msg=start, ok"
     })
     void acceptsResultSyntaxOfOtherMonitoringTools(String urlSuffix, String timeline) throws IOException {
         assertThat(ping(urlSuffix)).isEqualTo("OK");
@@ -155,7 +176,7 @@ class PingUrlSyntaxTest {
             ?s=20261230                        | s=20261230                   | ?s=0
             /PartiallyFailed                   | /PartiallyFailed             | /Completed
             /instance/a/%C3%A9chec             | /échec                       | /instance/a
-            /done                              | /done                        | /0
+            ?success=                          | success=                     | ?success=true
             /$code                             | /$code                       | /0
             /4294967296                        | /4294967296                  | /0
             ?team=a/2                          | team=a/2                     | ?team=a/0
@@ -187,6 +208,39 @@ class PingUrlSyntaxTest {
 
         assertThat(ping(success)).isEqualTo("OK");
         assertThat(scene.jobStates()).containsExactly("a new");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "START, 0, start started run running in_progress",
+        "LOG, 0, log",
+        "FAIL, 0, fail failed Failure FALSE down error timeout timedout cancelled canceled",
+        "EXIT, 0, success successful Succeeded True up ok pass passed complete completed done finish finished"
+    })
+    void wordMeansTheSameInSuffixQueryAndForm(Command.Signal signal, int exitCode, String words) {
+        PingParser bareUrl = PingParser.forUrl(RequestPath.decode("/ping/job/a"), "", "", NameRules.LEGACY);
+        for (String word : words.split(" ", -1)) {
+            assertThat(List.of(
+                            parseUrl("/" + word, ""),
+                            parseUrl("/status/" + word, ""),
+                            parse("state", word),
+                            parse("exit_code", word),
+                            bareUrl.parseWithForm("status=" + word).orElseThrow()))
+                    .as(word)
+                    .extracting(Ping::key, Ping::signal, Ping::exitCode)
+                    .containsOnly(tuple(GroupingKey.ofJob("a"), signal, exitCode));
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"branch, failure", "db1, 2", "instance, start"})
+    void labelThatMayBeResultKeepsItsValue(String name, String value) throws IOException {
+        assertThat(ping("/" + name + "/" + value)).contains("counts as a failure");
+
+        assertThat(scene.scrapeSamples("quorumgate_last_run_exit_code"))
+                .singleElement()
+                .asString()
+                .contains(name + "=\"" + value + "\"");
     }
 
     @Test
@@ -238,6 +292,7 @@ class PingUrlSyntaxTest {
         assertThat(parse("run_labels", "pod, build\r").settings().runLabels()).contains(List.of("build", "pod"));
         assertThat(parse("run_labels", "pod", "build", "pod").settings().runLabels())
                 .contains(List.of("build", "pod"));
+        assertThat(parse("run_labels", "", "id").settings().runLabels()).contains(List.of("id"));
         assertThat(parse("run_labels", "").settings().runLabels()).contains(List.of());
         assertThat(parse("run_labels", "none").settings().runLabels()).contains(JobSettings.DEFAULT_RUN_LABELS);
         assertThat(parse("run_labels", "pod/3").settings().runLabels()).contains(List.of("pod"));
@@ -278,8 +333,8 @@ class PingUrlSyntaxTest {
     }
 
     private static Ping parseUrl(String pathSuffix, String query) {
-        return PingParser.parse(RequestPath.decode("/ping/job/a" + pathSuffix), query, "", NameRules.LEGACY)
-                .ping();
+        return PingParser.forUrl(RequestPath.decode("/ping/job/a" + pathSuffix), query, "", NameRules.LEGACY)
+                .parse();
     }
 
     private String ping(String urlSuffix, String... headers) throws IOException {

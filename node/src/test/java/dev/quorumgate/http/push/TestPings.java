@@ -13,8 +13,7 @@ public final class TestPings {
 
     public static Command.Ping parse(String url) {
         String[] parts = url.split("\\?", 2);
-        Ping ping = PingParser.parse(new RequestPath(parts[0]), parts.length > 1 ? parts[1] : "", "", NameRules.LEGACY)
-                .ping();
+        Ping ping = PingParser.forUrl(new RequestPath(parts[0]), parts.length > 1 ? parts[1] : "", "", NameRules.LEGACY).parse();
         return new Command.Ping(
                 ping.key(),
                 ping.signal(),

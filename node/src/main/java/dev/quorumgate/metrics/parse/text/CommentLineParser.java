@@ -72,7 +72,7 @@ public final class CommentLineParser {
         boolean isType = keyword.contentEquals("TYPE");
         if (isHelp || isType) {
             readDeclaration(isHelp, mayBeFreeText);
-        } else if (isKeywordWithUnicodeSpace(keyword)) {
+        } else if (isTypeWithUnicodeSpace(keyword)) {
             throw scanner.newError(
                     "invalid comment ",
                     keyword,
@@ -82,12 +82,12 @@ public final class CommentLineParser {
     }
 
     /**
-     * Returns whether a token is HELP or TYPE next to non-ASCII whitespace. The line would otherwise be silently
-     * skipped as a comment.
+     * Returns whether a token is TYPE next to non-ASCII whitespace. As a comment, the line would silently leave a
+     * counter untyped, whereas a lost HELP line changes no value.
      */
-    private static boolean isKeywordWithUnicodeSpace(Token keyword) {
+    private static boolean isTypeWithUnicodeSpace(Token keyword) {
         String text = keyword.isAscii() ? null : keyword.decodeUtf8();
-        return text != null && text.matches("\\h*(HELP|TYPE)(\\h.*)?");
+        return text != null && text.matches("\\h*TYPE(\\h.*)?");
     }
 
     private void readDeclaration(boolean isHelp, boolean mayBeFreeText) throws MalformedPushException {

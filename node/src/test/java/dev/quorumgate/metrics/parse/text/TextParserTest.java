@@ -45,6 +45,8 @@ class TextParserTest {
                         "# HELP m x \t\n# TYPE m gauge \n \t\nm 1 \t \n",
                         "help m: x",
                         "gauge m{} 1"),
+                valid("4: a no-break space after HELP", "# HELP\u00C2\u00A0m x\nm 1\n", "untyped m{} 1"),
+                valid("4: only no-break spaces", "#\u00C2\u00A0HELP\u00C2\u00A0m\nm 1\n", "untyped m{} 1"),
                 valid("4: no blank before the keyword", "#TYPE m gauge\nm 1\n", "gauge m{} 1"),
                 valid("4: keywords are case-sensitive", "# type m gauge\nm 1\n", "untyped m{} 1"),
                 valid("4: a keyword alone", "# TYPE\n# HELP\nm 1\n", "untyped m{} 1"),
