@@ -32,27 +32,30 @@
 @else
 <p class="note">This check cannot be addressed by URL: its label names need --push.enable-utf8-names.</p>
 @endif
-@if(!page.collectAdvice().isEmpty() || page.row().job().suggestedRule().isPresent())
+!{var found = page.findAdvice();}
+@if(found.isPresent() || page.row().job().suggestedRule().isPresent())
 <h2>Suggested settings</h2>
 @endif
-@for(var advice : page.collectAdvice())
+@if(found.isPresent())
+!{var advice = found.get();}
 !{var first = advice.checks().get(0);}
-!{var line = first.buildPingCommand(frame, advice.parameter());}
-<details class="extra advice" data-key="${advice.message()} ${advice.parameter()}" open="${first.hasProblem()}"><summary>${advice.message()}</summary>
+!{var line = first.buildPingCommand(frame, advice.parameter()).filter(any -> !advice.parameter().isEmpty());}
+<details class="extra advice" data-key="${advice.message()} ${advice.parameter()}" open="${first.hasProblem() || advice.rules().isEmpty()}"><summary>${advice.message()}</summary>
 @if(line.isPresent())
-!{var isForOne = advice.checks().size() == 1 && !advice.parameter().startsWith("run_labels");}
-@if(isForOne)
+@if(advice.checks().size() == 1 && advice.parameter().startsWith("expected_every"))
 <p>Add <code>${advice.parameter()}</code> to the ping@if(page.hasMultipleChecks()) of ${first.title()}@endif:</p>
 @template.copyable(base = frame.baseUrl(), text = line.get(), what = "the ping with this setting")
 @else
 <%-- A line with the labels of one host, pasted on another, would report for the wrong one. --%>
-<p>Add <code>?${advice.parameter()}</code> to the ping URL on each host that runs this job.</p>
+<p>Add <code>${advice.parameter()}</code> to the query of the ping URL on each host that runs this job.</p>
 @endif
 @endif
+@if(!advice.rules().isEmpty())
 <p>${line.isPresent() ? "Or add" : "Add"} this to the <a href="docs?page=docs/rules.md">rules</a>, in your rules file or with <code>quorumgate rules edit</code>:</p>
 @template.copyable(base = "", text = advice.rules(), what = "the rule")
+@endif
 </details>
-@endfor
+@endif
 @if(page.row().job().suggestedRule().isPresent())
 <details class="extra" data-key="rule"><summary>${page.row().job().expectation().isPresent() ? "Runs are too irregular to detect a missed run quickly" : "Too few runs to detect a missed run"}: show a suggested rule</summary>
 @template.copyable(base = "", text = page.row().job().suggestedRule().get(), what = "the rule with a schedule")

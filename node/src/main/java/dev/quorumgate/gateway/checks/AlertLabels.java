@@ -46,9 +46,10 @@ public final class AlertLabels {
      *
      * @param groupingLabels the grouping labels to include in the alert
      * @param isLearned true if the alert is based on a learned interval, which may be wrong
+     * @param isInfo true if the alert should notify nobody, unless a rule sets its severity
      */
     public static SortedMap<String, String> of(
-            List<Label> groupingLabels, GroupingKey group, Rules rules, boolean isLearned) {
+            List<Label> groupingLabels, GroupingKey group, Rules rules, boolean isLearned, boolean isInfo) {
         SortedMap<String, String> labels = new TreeMap<>();
         labels.put(PREFIX + GroupingKey.JOB, group.job());
         groupingLabels.stream()
@@ -61,6 +62,8 @@ public final class AlertLabels {
                 });
         if (isLearned) {
             labels.put("schedule_origin", "learned");
+        }
+        if (isInfo) {
             labels.put("severity", "info");
         }
         rules.labelsOf(group).forEach(label -> labels.put(label.name(), label.value()));

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.checks;
 
+import java.util.Optional;
 import com.google.common.base.CharMatcher;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -25,6 +26,17 @@ public final class KeyPatterns {
     /** Matches a CronJob pod name. The random suffix is optional, because an indexed pod's host name has none. */
     private static final Pattern CRON_JOB_POD = Pattern.compile("(.+)-([2-9]\\d{7})(?=-)(-\\d{1,4})?(-[a-z0-9]{5})?");
 
+    /** The length at which Kubernetes cuts a pod's name before its random suffix, whose dash and some digits then go. */
+    private static final int CUT_LENGTH = 63;
+
+    private static final Pattern CUT_CRON_JOB_POD =
+            Pattern.compile("(.{43,52})-([2-9]\\d{0,7}|(?=-))(?:(-\\d{1,4})-|(?<=\\d{5}))" + RANDOM_CHAR + "{5}");
+
+    private static final Pattern JOB_POD = Pattern.compile("(.+?)(?:-|(?<=.{58}))" + RANDOM_CHAR + "{5}");
+
+    /** Matches a Job that is named after the Unix time, which only looks like the hash in a Deployment's pods. */
+    private static final Pattern UNIX_TIME = Pattern.compile(".+-1\\d{9}");
+
     private static final Pattern DEPLOYMENT_POD =
             Pattern.compile("(.+)-(" + RANDOM_CHAR + "{8,10}|[0-9a-f]{8,10})-" + RANDOM_CHAR + "{5}");
 
@@ -45,7 +57,7 @@ public final class KeyPatterns {
     private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
 
     private static final Set<String> NODE_LABELS = Set.of("node", "node_name", "k8s_node_name");
-    /** Every pod name ends in a dash and at most five characters, which spares most values the patterns. */
+    /** Every pod name that is not cut ends in a dash and at most five characters, which spares most values the patterns. */
     private static final int SUFFIX_LENGTH_MAX = 6;
 
     private static final int LENGTH_MIN = 12;
@@ -65,8 +77,7 @@ public final class KeyPatterns {
                 labels.set(i, new Label(label.name(), masked));
                 // DaemonSet pods keep their node label, because nothing else distinguishes them.
                 hasPod |= key.labels().size() > 2
-                        && (CRON_JOB_POD.matcher(label.value()).matches()
-                                || DEPLOYMENT_POD.matcher(label.value()).matches());
+                        && (isCronJobPod(label) || DEPLOYMENT_POD.matcher(label.value()).matches());
             }
         }
         return labels == null ? key : withoutLabels(GroupingKey.of(labels), hasPod ? NODE_LABELS : Set.of());
@@ -75,6 +86,36 @@ public final class KeyPatterns {
     public static GroupingKey withoutLabels(GroupingKey key, Collection<String> names) {
         List<Label> remaining = new ArrayList<>(key.labels());
         return remaining.removeIf(label -> names.contains(label.name())) ? GroupingKey.of(remaining) : key;
+    }
+
+    /** Returns a key without a pod's name and node, which both change from run to run. */
+    public static GroupingKey withoutPod(GroupingKey key, String podLabel) {
+        return withoutLabels(withoutLabels(key, List.of(podLabel)), NODE_LABELS);
+    }
+
+    public static boolean isCronJobPod(Label label) {
+        return matchCronJobPod(label).isPresent();
+    }
+
+    /** Returns a match whose groups are the CronJob's name, the scheduled time, and the index if there is one. */
+    private static Optional<Matcher> matchCronJobPod(Label label) {
+        int length = label.value().length();
+        if (length < LENGTH_MIN || length > LENGTH_MAX || label.name().equals(GroupingKey.JOB)) {
+            return Optional.empty();
+        }
+        return Optional.of(CRON_JOB_POD.matcher(label.value()))
+                .filter(matcher -> matcher.matches()
+                        || (length == CUT_LENGTH && matcher.usePattern(CUT_CRON_JOB_POD).matches()));
+    }
+
+    /** Returns the name of the Job that would have given its pod this name. Many host names match too. */
+    public static Optional<String> findJobOfPod(Label label) {
+        String value = label.value();
+        Matcher pod = JOB_POD.matcher(value.length() > CUT_LENGTH || label.name().equals(GroupingKey.JOB) ? "" : value);
+        return pod.matches()
+                        && (!DEPLOYMENT_POD.matcher(value).matches() || UNIX_TIME.matcher(pod.group(1)).matches())
+                ? Optional.of(pod.group(1))
+                : Optional.empty();
     }
 
     /** Returns an OTLP process's host name, without the part that changes with each pod or container. */
@@ -87,15 +128,16 @@ public final class KeyPatterns {
         boolean isPodLabel = label.name().contains("pod");
         if ((value.length() < LENGTH_MIN && !isPodLabel)
                 || value.length() > LENGTH_MAX
-                || value.indexOf('-', value.length() - SUFFIX_LENGTH_MAX) < 0
+                || (value.indexOf('-', value.length() - SUFFIX_LENGTH_MAX) < 0 && value.length() != CUT_LENGTH)
                 || label.name().equals(GroupingKey.JOB)) {
             return value;
         }
-        Matcher matcher = CRON_JOB_POD.matcher(value);
-        if (matcher.matches()) {
-            return matcher.group(1) + "-*" + Objects.toString(matcher.group(3), "");
+        Optional<Matcher> cronJob = matchCronJobPod(label);
+        if (cronJob.isPresent()) {
+            return cronJob.get().group(1) + "-*" + Objects.toString(cronJob.get().group(3), "");
         }
-        if (matcher.usePattern(DEPLOYMENT_POD).matches()
+        Matcher matcher = DEPLOYMENT_POD.matcher(value);
+        if (matcher.matches()
                 || (isPodLabel && matcher.usePattern(OTHER_POD).matches())) {
             return matcher.group(1) + "-*";
         }

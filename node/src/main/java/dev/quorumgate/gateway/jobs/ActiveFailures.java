@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
@@ -30,8 +31,12 @@ final class ActiveFailures {
     /** The number of consecutive successful runs that clears the flapping alert. */
     private static final int RECOVERY_RUNS = 3;
 
-    /** An unresolved failure of a check. */
-    record Failure(FailureCause cause, RunResult.Source source) {}
+    /**
+     * An unresolved failure of a check.
+     *
+     * @param sinceNanos the first of the consecutive failures, or 0 if the history no longer has it
+     */
+    record Failure(FailureCause cause, RunResult.Source source, long sinceNanos) {}
 
     private ActiveFailures() {}
 
@@ -63,7 +68,11 @@ final class ActiveFailures {
             if (cause != null
                     && (latest == null || cause.timeNanos() > latest.cause.timeNanos())
                     && isFailureActive(check, runs)) {
-                latest = new Failure(cause, last.source());
+                int count = countTrailingFailures(runs);
+                latest = new Failure(
+                        cause,
+                        last.source(),
+                        count < RunHistory.RUNS_MAX ? runs.get(runs.size() - count).startOrEndNanos() : 0);
             }
         }
         return Optional.ofNullable(latest).or(() -> findInvalidSchedule(check));
@@ -106,7 +115,7 @@ final class ActiveFailures {
                         .map(error -> FailureCause.forInvalidSchedule(runs.key(), error))
                         .stream())
                 .reduce(FailureCause::mostRecent)
-                .map(cause -> new Failure(cause, RunResult.Source.PING));
+                .map(cause -> new Failure(cause, RunResult.Source.PING, cause.timeNanos()));
     }
 
     /** Returns whether a group starts so often that its history drops the failures before they can be counted. */
@@ -117,12 +126,14 @@ final class ActiveFailures {
     }
 
     /**
-     * Returns the check's recent failure count if the check is flapping, that is, alternating between failure and
-     * success.
+     * Returns the check's recent failure count if the check is not failing but flapping, that is, alternating between
+     * failure and success.
      */
     static Optional<Job.FlappingCheck> detectFlapping(CheckRuns check) {
-        for (List<RunResult> runs :
-                check.policy().failAfter() == 1 ? recentFailedHistories(check) : List.<List<RunResult>>of()) {
+        if (check.policy().failAfter() > 1 || check.failure().isPresent() || !check.isListed()) {
+            return Optional.empty();
+        }
+        for (List<RunResult> runs : recentFailedHistories(check)) {
             List<Boolean> latestFirst = new ArrayList<>();
             for (int i = runs.size() - 1; i >= 0 && latestFirst.size() < RECENT_RUNS; i--) {
                 if (i == runs.size() - 1 || !isRetry(runs.get(i + 1), runs.get(i), check.policy())) {

@@ -1,5 +1,9 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.checks.ResultWords;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.regex.Pattern;
 import dev.quorumgate.gateway.checks.AlertLabels;
 import dev.quorumgate.gateway.jobs.policy.CheckKey;
 import dev.quorumgate.metrics.format.NameRules;
@@ -22,7 +26,14 @@ import java.util.stream.Stream;
  */
 final class ChangingLabels {
     private static final int COMPARED_MAX = 20;
+    private static final int COUNTED_MAX = 1000;
     private static final int ENVIRONMENTS_MAX = 5;
+
+    private static final Pattern RUN_LABEL = Pattern.compile(
+            "id|uuid|attempt|try|retry|(run|build|exec|execution|invocation|workflow)(_?(id|name))?");
+
+    /** Finds a UUID, a hash or a time with its minutes. */
+    private static final Pattern RUN_ID = Pattern.compile("\\p{XDigit}{8}-\\p{XDigit}{4}-|\\p{XDigit}{32}|\\dT\\d\\d:?\\d\\d");
 
     // Merging the values of these labels would let one owner or environment hide another.
     private static final Set<String> OWNER_LABELS = Set.of(AlertLabels.TEAM, "project");
@@ -36,63 +47,92 @@ final class ChangingLabels {
 
     ChangingLabels(JobEvaluation evaluation) {
         this.evaluation = evaluation;
-        this.recent = evaluation.checks().stream()
-                .sorted(Comparator.comparingLong(check -> -check.lastRunNanos()))
-                .limit(COMPARED_MAX)
-                .toList();
+        this.recent = evaluation.openFirst(COMPARED_MAX, evaluation.summaries().stream(), CheckSummary.LATEST_RUN);
     }
 
-    static String describe(List<String> names) {
-        return String.join(" and ", names) + (names.size() == 1 ? " seems" : " seem")
-                + " to change from run to run; if so, set run_labels: " + names;
-    }
-
-    /** Returns the labels that distinguish checks that ran only once: those with the most values, if any. */
-    static List<String> findAmong(List<CheckRuns> checks) {
-        LongSummaryStatistics times =
-                checks.stream().mapToLong(CheckRuns::lastRunNanos).summaryStatistics();
-        if (times.getMax() - times.getMin() < checks.get(0).runWindowNanos()) {
-            return List.of(); // they took part in the same run, as hosts do
+    /** Returns the run labels that would end a problem, or an empty list. */
+    List<String> findFor(AlertProblems.Problem problem) {
+        CheckRuns check = evaluation.open(problem.subject());
+        boolean isOwn = problem.kind() == AlertProblems.Kind.FAILURE
+                || (problem.kind() == AlertProblems.Kind.MISSED_RUN
+                        && evaluation.isExpectedSeparately(problem.subject()));
+        if (!isOwn || JobAdvisor.hasIdAsLabelName(check)) {
+            return List.of();
         }
-        Map<String, Set<String>> values = new TreeMap<>();
-        checks.forEach(check -> check.check()
-                .stableLabels()
-                .forEach(label -> values.computeIfAbsent(label.name(), any -> new HashSet<>())
-                        .add(label.value())));
-        // Many values of an environment label are previews.
-        values.entrySet()
-                .removeIf(label -> OWNER_LABELS.contains(label.getKey())
-                        || (ENVIRONMENT_LABELS.contains(label.getKey())
-                                && label.getValue().size() <= ENVIRONMENTS_MAX));
-        int most = values.values().stream().mapToInt(Set::size).max().orElse(0);
-        return most < 2
-                ? List.of()
-                : withRunLabelsOf(
-                        checks.get(0),
-                        values.entrySet().stream()
-                                .filter(label -> label.getValue().size() == most)
-                                .map(Map.Entry::getKey));
-    }
-
-    /** Returns the run labels that would merge a failing or overdue check with its successors, or an empty list. */
-    List<String> findFor(CheckRuns check) {
         if (hasFailedOnFormerHost(check)) {
             return withRunLabelsOf(check, Stream.of(JobSettings.HOST));
         }
+        List<String> names = problem.checks().size() > 1 ? findAmong(problem.checks(), check) : List.of();
+        return names.isEmpty() ? findForSuccessor(check, problem.checks().size() == 1) : names;
+    }
+
+    /**
+     * Returns the labels that vary among checks that ran only once. If each run has several checks, a label whose values
+     * return in later runs names its hosts, and must stay.
+     */
+    private List<String> findAmong(List<CheckSummary> all, CheckRuns example) {
+        List<CheckSummary> checks = JobEvaluation.first(COUNTED_MAX, all.stream(), CheckSummary.LATEST_RUN);
+        long window = Math.max(1, example.runWindowNanos());
+        long span = checks.get(0).lastRunNanos() - checks.get(checks.size() - 1).lastRunNanos();
+        if (span < window) {
+            return List.of(); // they took part in the same run, as hosts do
+        }
+        boolean hasHosts = checks.size() > 1.5 * (1 + Math.round(span / (2.0 * window)));
+        Map<String, Map<String, LongSummaryStatistics>> timesByValue = new TreeMap<>();
+        for (CheckSummary check : checks) {
+            evaluation.keyOf(check).labels().forEach(label -> timesByValue
+                    .computeIfAbsent(label.name(), any -> new HashMap<>())
+                    .computeIfAbsent(label.value(), any -> new LongSummaryStatistics())
+                    .accept(check.lastRunNanos()));
+        }
+        timesByValue.entrySet().removeIf(label -> {
+            Collection<LongSummaryStatistics> times = label.getValue().values();
+            return times.size() < 2
+                    || 2 * times.stream().mapToLong(LongSummaryStatistics::getCount).sum() <= checks.size()
+                    || (hasHosts && times.stream().anyMatch(each -> each.getMax() - each.getMin() >= 3 * window / 2))
+                    || OWNER_LABELS.contains(label.getKey())
+                    // Many values of an environment label are previews.
+                    || (ENVIRONMENT_LABELS.contains(label.getKey()) && times.size() <= ENVIRONMENTS_MAX);
+        });
+        return timesByValue.isEmpty() ? List.of() : withRunLabelsOf(example, timesByValue.keySet().stream());
+    }
+
+    /**
+     * Returns the run labels that would merge a check with the most similar one that has run since.
+     *
+     * @param mayNameHosts false if only labels whose values show that they name no host will do
+     */
+    private List<String> findForSuccessor(CheckRuns check, boolean mayNameHosts) {
         long since = check.check().latestGroup().lastActivityNanos();
         return recent.stream()
-                .filter(other -> other.lastRunNanos() > since
-                        && evaluation.failureOf(other).isEmpty())
+                .filter(other -> other.lastRunNanos() > since && other.failure().isEmpty())
+                .min(Comparator.comparingInt(other -> differingLabels(check, other).size()))
+                .filter(other -> differsOnlyInRunOrState(check, other)
+                        || (mayNameHosts && isSafeToMerge(check, differingLabels(check, other))))
                 .map(other -> differingLabels(check, other))
-                .min(Comparator.comparingInt(List::size))
-                .filter(names -> isSafeToMerge(check, names))
                 .orElse(List.of());
+    }
+
+    /** Returns whether two checks differ like a run and its rerun, or like the states of one run. Timing cannot tell. */
+    private static boolean differsOnlyInRunOrState(CheckRuns check, CheckRuns other) {
+        Map<String, String> own = check.check().key().labels().asMap();
+        Map<String, String> others = other.check().key().labels().asMap();
+        boolean isRerun = check.hasRunOnce() && other.hasRunOnce();
+        return own.keySet().equals(others.keySet())
+                && own.keySet().stream().allMatch(name -> {
+                    List<String> values = List.of(own.getOrDefault(name, ""), others.getOrDefault(name, ""));
+                    return values.get(0).equals(values.get(1))
+                            || values.stream().allMatch(value -> ResultWords.parse(value).isPresent())
+                            || (isRerun
+                                    && !OWNER_LABELS.contains(name)
+                                    && (RUN_LABEL.matcher(name).matches()
+                                            || values.stream().allMatch(RUN_ID.asPredicate())));
+                });
     }
 
     /** Returns whether the check fails on an OTLP host that ran once, although a later run has succeeded. */
     private boolean hasFailedOnFormerHost(CheckRuns check) {
-        Optional<String> host = evaluation
-                .failureOf(check)
+        Optional<String> host = check.failure()
                 .filter(failure -> failure.source() == RunResult.Source.PROCESS)
                 .map(failure -> failure.cause().host());
         if (host.isEmpty()) {

@@ -90,6 +90,20 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.DeclaredSettings> ping
                 .collect(Collectors.toMap(GroupRuns::key, runs -> GroupRuns.firstRunNanos(runs.group()), Math::max));
     }
 
+    /** Returns whether the check only stands for a schedule that matches no group. */
+    boolean isPlaceholder() {
+        return latestGroup().presence() == GroupRuns.Presence.AWAITED;
+    }
+
+    /** Returns whether a group is a manual run of this check's CronJob; see {@link StrayGroups}. */
+    boolean isManualRun(GroupRuns group) {
+        return group.groupPolicy().shape() == StrayGroups.Shape.OTHER
+                && group.groupPolicy().jobPolicy().usesAutomaticGrouping()
+                && policy.usesAutomaticGrouping()
+                && group.groupPolicy().checkKeyHashOf(group.key()) != key.labels().hash64()
+                && groups.stream().anyMatch(each -> each.groupPolicy().shape() == StrayGroups.Shape.CRON_JOB_POD);
+    }
+
     boolean hasGroupWith(GroupRuns.Presence presence) {
         return groups.stream().anyMatch(runs -> runs.presence() == presence);
     }

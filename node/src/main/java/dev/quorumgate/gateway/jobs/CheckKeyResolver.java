@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import dev.quorumgate.gateway.jobs.policy.CheckKey;
 import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -15,7 +17,7 @@ import java.util.stream.Stream;
 
 /**
  * Assigns a job's groups to checks according to {@code run_labels}. The run labels sent with one group's ping also
- * apply to the groups that differ from it only in those labels.
+ * apply to the groups that differ from it only in those labels. {@link StrayGroups} then join the checks of others.
  */
 final class CheckKeyResolver {
     /**
@@ -32,14 +34,31 @@ final class CheckKeyResolver {
 
     private final long listCount;
 
-    CheckKeyResolver(Stream<GroupRuns> groups) {
-        List<GroupRuns> withRunLabels = groups.filter(
-                        group -> group.groupPolicy().pingSettings().runLabels().isPresent())
-                .toList();
+    /** The checks of the stray groups, by grouping key. */
+    private final Map<GroupingKey, CheckKey> strays = new HashMap<>();
+
+    /**
+     * Creates the resolver for all groups of a job.
+     *
+     * @param policies the policies of the groups, which show that most jobs need no look at the groups themselves
+     */
+    CheckKeyResolver(List<GroupPolicy> policies, Supplier<Stream<GroupRuns>> groups) {
+        List<GroupRuns> withRunLabels = isNeeded(policies)
+                ? groups.get()
+                        .filter(group -> group.groupPolicy().pingSettings().runLabels().isPresent())
+                        .toList()
+                : List.of();
         this.listCount = withRunLabels.stream()
                 .map(group -> group.groupPolicy().pingSettings().runLabels())
                 .distinct()
                 .count();
+        registerAll(withRunLabels);
+        if (StrayGroups.mayExist(policies)) {
+            strays.putAll(new StrayGroups(groups, group -> resolve(group.key(), group.groupPolicy())).findChecks());
+        }
+    }
+
+    private void registerAll(List<GroupRuns> withRunLabels) {
         // The order matters only if one list can replace another.
         if (listCount > 1) {
             Check.groupsWithPingSettings(withRunLabels).forEach(this::registerRunLabels);
@@ -108,7 +127,7 @@ final class CheckKeyResolver {
 
     /** Returns the hash of the key that {@link #resolve} returns, usually without building the key. */
     long resolveHash(GroupingKey key, GroupPolicy groupPolicy) {
-        if (listCount == 0 || (listCount == 1 && followsOwnPings(groupPolicy))) {
+        if (findStray(key) == null && (listCount == 0 || (listCount == 1 && followsOwnPings(groupPolicy)))) {
             return groupPolicy.checkKeyHashOf(key);
         }
         return resolve(key, groupPolicy).labels().hash64();
@@ -120,6 +139,10 @@ final class CheckKeyResolver {
      */
     CheckKey resolve(GroupingKey key, GroupPolicy groupPolicy) {
         JobPolicy policy = groupPolicy.jobPolicy();
+        CheckKey joined = findStray(key);
+        if (joined != null) {
+            return joined;
+        }
         if (policy.ruleSettings().runLabels().isPresent()) {
             return keyFromPolicy(key, groupPolicy);
         }
@@ -144,6 +167,10 @@ final class CheckKeyResolver {
         return names.equals(JobSettings.DEFAULT_RUN_LABELS)
                 ? CheckKey.of(key, JobPolicy.NONE)
                 : CheckKey.withoutLabels(key, names);
+    }
+
+    private @Nullable CheckKey findStray(GroupingKey key) {
+        return strays.isEmpty() ? null : strays.get(key);
     }
 
     /** Returns the check key according to the group's policy alone, ignoring other groups' pings. */

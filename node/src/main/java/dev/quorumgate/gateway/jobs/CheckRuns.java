@@ -29,9 +29,6 @@ import org.jspecify.annotations.Nullable;
  * time limit. Times are Unix nanoseconds.
  */
 final class CheckRuns {
-    /** While a job's interval is unknown, reports within this duration count as one run. */
-    private static final Duration DEFAULT_RUN_WINDOW = Duration.ofHours(1);
-
     /**
      * One more than the number of successful runs that clears a flapping alert, because the latest group may still be
      * running.
@@ -50,6 +47,9 @@ final class CheckRuns {
 
     /** All run results. Built lazily, because the state of most checks can be determined without them. */
     private @Nullable List<RunResult> results;
+
+    private final Supplier<Optional<ActiveFailures.Failure>> failure =
+            Suppliers.memoize(() -> ActiveFailures.findFailure(this));
 
     private boolean isFailureFree = true;
     private long firstRunNanos = Long.MAX_VALUE;
@@ -94,7 +94,7 @@ final class CheckRuns {
                 .filter(due -> successSeconds != 0 && clock.isOverdue(due))
                 .map(due -> TimeUnit.SECONDS.toNanos((successSeconds + due.expected()) / 2))
                 .filter(from -> group.pushTimeNanos() >= from);
-        FailureCause failure = successSeconds == 0
+        FailureCause cause = successSeconds == 0
                 ? FailureCause.forLastSuccessGauge(
                         group,
                         job.rules()
@@ -105,7 +105,7 @@ final class CheckRuns {
                                 group, "its last success was at " + Instant.ofEpochSecond(successSeconds)))
                         .orElse(null);
         return runs.createResult(
-                RunResult.Source.LAST_SUCCESS, unsuccessfulFrom.orElse(0L), group.pushTimeNanos(), "", failure);
+                RunResult.Source.LAST_SUCCESS, unsuccessfulFrom.orElse(0L), group.pushTimeNanos(), "", cause);
     }
 
     /**
@@ -155,7 +155,14 @@ final class CheckRuns {
     List<RunResult> results() {
         if (results == null) {
             List<RunResult> allResults = new ArrayList<>();
-            check.groups().forEach(each -> allResults.addAll(each.collectResults(clock)));
+            for (GroupRuns group : check.groups()) {
+                List<RunResult> own = group.collectResults(clock);
+                if (!isFailureFree && check.isManualRun(group)) {
+                    // It may be a dry run, so its success must not clear the failure of a scheduled run.
+                    own.replaceAll(result -> result.isFailure() ? result : result.withoutEffect());
+                }
+                allResults.addAll(own);
+            }
             for (RunResult hung : timeDependentResults) {
                 if (hung.source() == RunResult.Source.PROCESS) {
                     allResults.removeIf(each -> each.source() == hung.source()
@@ -170,6 +177,16 @@ final class CheckRuns {
             results = allResults;
         }
         return results;
+    }
+
+    /** Returns the failure that makes the check failing. */
+    Optional<ActiveFailures.Failure> failure() {
+        return failure.get();
+    }
+
+    /** Returns whether the check is shown. Deleting its groups does not end a failure or a run in progress. */
+    boolean isListed() {
+        return check.exists() || failure().isPresent() || startedRuns.runningSince().isPresent();
     }
 
     /** Returns whether all the check's groups are {@linkplain GroupPolicy#isFailureFree free of failures}. */
@@ -271,13 +288,7 @@ final class CheckRuns {
      * runs.
      */
     long runWindowNanos() {
-        return policy().schedule().isPresent()
-                ? policy().interval().toNanos() / 2
-                : job.learnedSchedule()
-                        .get()
-                        .map(learned -> learned.interval().dividedBy(2))
-                        .orElse(DEFAULT_RUN_WINDOW)
-                        .toNanos();
+        return policy().schedule().isPresent() ? policy().interval().toNanos() / 2 : job.learnedRunWindowNanos();
     }
 
     /** Returns whether this check has run at most once. The run may include several pushes and retries. */

@@ -36,12 +36,13 @@ record GroupPolicy(
         JobPolicy jobPolicy,
         JobSettings pingSettings,
         long checkKeyHash,
+        StrayGroups.Shape shape,
         boolean isFailureFree,
         List<FailureCondition> conditions,
         @Nullable FailureCause conditionFailure,
         Optional<Long> lastSuccessSeconds) {
     private static final GroupPolicy DEFAULT =
-            new GroupPolicy(JobPolicy.NONE, JobSettings.NONE, 0, true, List.of(), null, Optional.empty());
+            new GroupPolicy(JobPolicy.NONE, JobSettings.NONE, 0, StrayGroups.Shape.OTHER, true, List.of(), null, Optional.empty());
 
     /** Returns the policies of the groups in a tree leaf, in leaf order. */
     static List<GroupPolicy> of(Leaf<GroupingKey, Group> leaf, JobPolicyFactory factory) {
@@ -75,6 +76,7 @@ record GroupPolicy(
                 jobPolicy,
                 group.runs().settings(),
                 checkKey.equals(key) ? 0 : checkKey.hash64(),
+                StrayGroups.Shape.of(group, checkKey, jobPolicy),
                 failure == null && lastSuccessSeconds.isEmpty() && GroupRuns.hasOnlySuccesses(group, jobPolicy),
                 conditions,
                 failure,

@@ -17,14 +17,13 @@ public final class GroupingHints {
 
     private GroupingHints() {}
 
-    static List<String> of(JobEvaluation evaluation) {
-        Optional<String> changingLabels = JobAlert.of(evaluation).stream()
-                .filter(alert -> !alert.changingLabels().isEmpty())
-                .findFirst()
-                .map(alert -> "This job's " + ChangingLabels.describe(alert.changingLabels())
+    static List<String> of(RunLabelAdvice advice, List<CheckRuns> shown) {
+        Optional<String> changingLabels = Optional.of(advice.names())
+                .filter(names -> !names.isEmpty())
+                .map(names -> "This job's " + RunLabelAdvice.describe(names)
                         + ". Otherwise, repair or retire the failing and overdue checks.");
-        Optional<String> mergedGroups = evaluation.checks().stream()
-                .filter(check -> evaluation.isListed(check) && check.check().hasAutoMergedGroups())
+        Optional<String> mergedGroups = shown.stream()
+                .filter(check -> check.isListed() && check.check().hasAutoMergedGroups())
                 .filter(check -> check.check().firstRunNanosByGroup().size() > 1)
                 .findFirst()
                 .map(
@@ -41,7 +40,7 @@ public final class GroupingHints {
     public static List<String> findWarnings(JobEvaluator evaluator) {
         SortedMap<String, List<String>> labelsByJob = new TreeMap<>();
         for (JobAlert alert : JobProblems.of(evaluator).alerts()) {
-            if (!alert.changingLabels().isEmpty() && !alert.isFromLearnedInterval()) {
+            if (!alert.changingLabels().isEmpty() && !alert.isInfo()) {
                 labelsByJob.putIfAbsent(alert.job(), alert.changingLabels());
             }
         }
@@ -50,7 +49,7 @@ public final class GroupingHints {
                 .limit(JOBS_MAX)
                 .forEach(job -> warnings.add("the job " + GoQuote.quote(Utf16.truncate(job.getKey(), NAME_LENGTH_MAX))
                         + " has failing or overdue checks, and its "
-                        + Utf16.truncate(ChangingLabels.describe(job.getValue()), NAME_LENGTH_MAX)));
+                        + Utf16.truncate(RunLabelAdvice.describe(job.getValue()), NAME_LENGTH_MAX)));
         if (labelsByJob.size() > JOBS_MAX) {
             warnings.add(
                     labelsByJob.size() - JOBS_MAX + " more jobs may need run_labels; their alerts name the labels");

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
  * @param cause the name of a {@link FailureCause}'s cause, or {@code flaky} or {@code overdue}
  * @param reason a human-readable sentence, which never contains run output
  * @param changingLabels the labels that seem to belong in {@code run_labels}, or an empty list
- * @param rank the alert's position among its job's alerts
+ * @param rank the alert's position among its job's alerts; those that notify nobody rank behind all jobs' others
  */
 public record JobAlert(
         long id,
@@ -38,34 +38,24 @@ public record JobAlert(
         Instant since,
         List<String> changingLabels,
         int rank) {
-    static final int ALERTS_PER_JOB_MAX = 100;
-
     private static final String OVERDUE = "overdue";
     private static final String FLAKY = "flaky";
     private static final int REASON_LENGTH_MAX = 300;
 
     /**
-     * A failure, flapping check or missed run from which an alert is built.
+     * What an alert says about its problem.
      *
      * @param key the labels that identify the problem for as long as it lasts
      * @param locationLabels the labels to show in the alert's reason
-     * @param changingLabels finds the labels that seem to change; lazy, because only some problems become alerts
      */
-    private record Problem(
-            GroupingKey key,
-            CheckRuns check,
-            List<Label> locationLabels,
-            String cause,
-            String reason,
-            Instant since,
-            Supplier<List<String>> changingLabels) {}
+    private record Description(GroupingKey key, List<Label> locationLabels, String cause, String reason, Instant since) {}
 
     String job() {
         return labels.getOrDefault(AlertLabels.PREFIX + GroupingKey.JOB, "");
     }
 
-    boolean isFromLearnedInterval() {
-        return rank >= ALERTS_PER_JOB_MAX;
+    boolean isInfo() {
+        return rank >= AlertProblems.MAX;
     }
 
     /** Returns the alert as of a time. Flapping has no start, and only gets one here, so that its alert can be cached. */
@@ -74,58 +64,23 @@ public record JobAlert(
     }
 
     static List<JobAlert> of(JobEvaluation evaluation) {
-        List<Problem> problems = new ArrayList<>();
-        for (CheckRuns check : evaluation.checks()) {
-            GroupingKey key = check.check().key().labels();
-            evaluation
-                    .failureOf(check)
-                    .map(ActiveFailures.Failure::cause)
-                    .ifPresent(failure -> problems.add(new Problem(
-                            key,
-                            check,
-                            groupAndHostLabels(failure),
-                            failure.cause().lowerCaseName(),
-                            failure.reason(),
-                            Instant.ofEpochSecond(0, failure.timeNanos()),
-                            () -> evaluation.changingLabels().findFor(check))));
-            evaluation
-                    .detectFlapping(check)
-                    .ifPresent(flaky -> problems.add(
-                            new Problem(key, check, key.labels(), FLAKY, flaky.reason(), Instant.EPOCH, List::of)));
-        }
-        groupMissedRuns(evaluation).forEach(missed -> problems.add(toProblem(missed, evaluation)));
-        // Sorting by key keeps the same alerts firing while a large fleet fails repeatedly. Learned-interval alerts
-        // come last, so they evict no other alert.
-        problems.sort(Comparator.comparing((Problem problem) -> isFromLearnedInterval(problem))
-                .thenComparing(Problem::key)
-                .thenComparing(Problem::since));
+        List<AlertProblems.Problem> problems = AlertProblems.of(evaluation);
+        RunLabelAdvice advice = RunLabelAdvice.of(evaluation, problems);
         Map<Long, JobAlert> alerts = new LinkedHashMap<>();
-        for (int i = 0; i < problems.size() && alerts.size() < ALERTS_PER_JOB_MAX; i++) {
-            JobAlert alert = of(problems.get(i), evaluation.snapshot().rules(), alerts.size());
+        for (AlertProblems.Problem problem : problems) {
+            JobAlert alert = of(problem, evaluation, advice.namesFor(problem), alerts.size());
             alerts.putIfAbsent(alert.id, alert);
         }
         return List.copyOf(alerts.values());
     }
 
-    /** Returns the missed runs of each alert. */
-    private static Collection<List<ExpectedRun>> groupMissedRuns(JobEvaluation evaluation) {
-        Map<List<?>, List<ExpectedRun>> byAlert = new LinkedHashMap<>();
-        for (ExpectedRun missed : evaluation.missedRuns()) {
-            byAlert.computeIfAbsent(
-                            findSharedAlert(missed).orElse(List.of(missed.latestCheck())), any -> new ArrayList<>())
-                    .add(missed);
-        }
-        return byAlert.values();
-    }
-
     /**
-     * Identifies the alert that a missed run shares with others. Checks that ran only once share an alert, because each
-     * may be an old run with its own ID. They do not if the alert would then miss its team.
+     * Identifies the alert that a check's missed run shares with others. Checks that ran only once share an alert,
+     * because each may be an old run with its own ID. They do not if the alert would then miss its team.
      */
-    static Optional<List<?>> findSharedAlert(ExpectedRun missed) {
-        CheckRuns check = missed.latestCheck();
+    static Optional<List<?>> findSharedAlert(CheckRuns check) {
         GroupingKey key = check.check().latestGroup().key();
-        return missed.isPerCheck() && check.hasRunOnce()
+        return check.hasRunOnce()
                 ? Optional.of(List.of(
                         key.labels().stream()
                                 .filter(label -> label.name().equals(AlertLabels.TEAM))
@@ -134,72 +89,86 @@ public record JobAlert(
                 : Optional.empty();
     }
 
-    /** Returns the problem of missed runs, which has only the common labels of their checks. */
-    private static Problem toProblem(List<ExpectedRun> missed, JobEvaluation evaluation) {
-        ExpectedRun first = Collections.min(
-                missed, Comparator.comparingLong(each -> each.due().overdue()));
-        CheckRuns check = first.latestCheck();
-        List<CheckRuns> checks =
-                missed.stream().flatMap(each -> each.checks().stream()).toList();
-        List<Label> labels = check.check().key().labels().labels();
-        List<Label> common = new ArrayList<>(labels);
-        checks.forEach(each -> common.retainAll(each.check().key().labels().labels()));
-        boolean isShared = missed.size() > 1;
-        return new Problem(
-                GroupingKey.of(common),
-                check,
-                isShared ? labels : common,
-                OVERDUE,
-                (isShared ? "several checks ran only once and are overdue; the first run" : "a run") + " was due at "
-                        + first.due().expectedAt(),
-                first.due().overdueAt(),
-                () -> isShared
-                        ? ChangingLabels.findAmong(checks)
-                        : first.isPerCheck() ? evaluation.changingLabels().findFor(check) : List.of());
+    private static Description describe(AlertProblems.Problem problem, CheckRuns check, JobEvaluation evaluation) {
+        GroupingKey key = check.check().key().labels();
+        return switch (problem.kind()) {
+            case FAILURE -> {
+                FailureCause failure = check.failure().orElseThrow().cause();
+                yield new Description(
+                        key,
+                        groupAndHostLabels(failure),
+                        failure.cause().lowerCaseName(),
+                        failure.reason(),
+                        Instant.ofEpochSecond(0, failure.timeNanos()));
+            }
+            case FLAPPING ->
+                new Description(
+                        key,
+                        key.labels(),
+                        FLAKY,
+                        ActiveFailures.detectFlapping(check).orElseThrow().reason(),
+                        Instant.EPOCH);
+            case MISSED_RUN -> {
+                ExpectedRun missed = evaluation.expectedRunOf(check).orElseThrow();
+                List<Label> common = evaluation.commonLabelsOf(problem.checks());
+                boolean isShared = missed.isPerCheck() && problem.checks().size() > 1;
+                yield new Description(
+                        GroupingKey.of(common),
+                        isShared ? key.labels() : common,
+                        OVERDUE,
+                        (isShared ? "several checks ran only once and are overdue; the first run" : "a run")
+                                + " was due at " + missed.due().expectedAt(),
+                        missed.due().overdueAt());
+            }
+        };
     }
 
-    private static JobAlert of(Problem problem, Rules rules, int rank) {
-        Check check = problem.check.check();
-        List<Label> locationLabels = problem.locationLabels.stream()
-                .filter(label ->
-                        !label.name().equals(GroupingKey.JOB) && !label.value().isEmpty())
-                .toList();
-        List<String> changingLabels = problem.changingLabels.get();
-        String reason = Utf16.truncate(problem.reason.lines().findFirst().orElse(""), REASON_LENGTH_MAX)
-                + (locationLabels.isEmpty()
-                        ? ""
-                        : " on " + Utf16.truncate(Label.format(locationLabels), REASON_LENGTH_MAX))
-                + (changingLabels.isEmpty()
-                        ? ""
-                        : "; " + Utf16.truncate(ChangingLabels.describe(changingLabels), REASON_LENGTH_MAX));
+    private static JobAlert of(
+            AlertProblems.Problem problem, JobEvaluation evaluation, List<String> changingLabels, int rank) {
+        CheckRuns runs = evaluation.open(problem.subject());
+        Check check = runs.check();
+        Description described = describe(problem, runs, evaluation);
+        boolean isMissed = problem.kind() == AlertProblems.Kind.MISSED_RUN;
         List<Label> routingLabels = check.stableLabels();
-        routingLabels.retainAll(problem.key.labels());
-        SortedMap<String, String> labels =
-                AlertLabels.of(routingLabels, check.latestGroup().key(), rules, isFromLearnedInterval(problem));
-        long id = Hash64.mix(problem.key.hash64(), problem.cause.equals(OVERDUE) ? 1 : 0);
+        routingLabels.retainAll(described.key.labels());
+        SortedMap<String, String> labels = AlertLabels.of(
+                routingLabels,
+                check.latestGroup().key(),
+                evaluation.snapshot().rules(),
+                isMissed && check.policy().usesLearnedInterval(),
+                problem.isInfo());
+        long id = Hash64.mix(described.key.hash64(), isMissed ? 1 : 0);
         // Hosts under two different rules may have only the job label in common, but need distinct alert IDs.
         return new JobAlert(
-                problem.key.equals(check.key().labels())
+                described.key.equals(check.key().labels())
                         ? id
                         : Hash64.mix(
                                 id,
                                 Hash64.of(labels + " "
                                         + check.policy().scheduleKey().spec().map(JobAlert::formatForId))),
                 labels,
-                problem.cause,
-                reason,
-                problem.since,
+                described.cause,
+                formatReason(described, changingLabels),
+                described.since,
                 changingLabels,
-                isFromLearnedInterval(problem) ? ALERTS_PER_JOB_MAX + rank : rank);
+                problem.isInfo() ? AlertProblems.MAX + rank : rank);
+    }
+
+    private static String formatReason(Description described, List<String> changingLabels) {
+        List<Label> location = described.locationLabels.stream()
+                .filter(label ->
+                        !label.name().equals(GroupingKey.JOB) && !label.value().isEmpty())
+                .toList();
+        return Utf16.truncate(described.reason.lines().findFirst().orElse(""), REASON_LENGTH_MAX)
+                + (location.isEmpty() ? "" : " on " + Utf16.truncate(Label.format(location), REASON_LENGTH_MAX))
+                + (changingLabels.isEmpty()
+                        ? ""
+                        : "; " + Utf16.truncate(RunLabelAdvice.describe(changingLabels), REASON_LENGTH_MAX));
     }
 
     /** The text must never change: a node of another version would give the same alert a different ID. */
     private static String formatForId(ScheduleSpec spec) {
         return "Timing[interval=" + spec.interval() + ", cron=" + spec.cron() + ", zone=" + spec.zone() + "]";
-    }
-
-    private static boolean isFromLearnedInterval(Problem problem) {
-        return problem.cause.equals(OVERDUE) && problem.check.policy().usesLearnedInterval();
     }
 
     private static List<Label> groupAndHostLabels(FailureCause failure) {

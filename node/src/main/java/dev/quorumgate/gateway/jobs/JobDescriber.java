@@ -41,82 +41,95 @@ record JobDescriber(
     /**
      * Builds the description of the job.
      *
+     * @param listedMax the number of checks to offer to the filter, worst first; 1 for a row of the job list
      * @param checkFilter selects the checks to include, by list position and check key
      */
-    Job describeJob(BiPredicate<Integer, GroupingKey> checkFilter) {
+    Job describeJob(int listedMax, BiPredicate<Integer, GroupingKey> checkFilter) {
         JobSnapshot snapshot = evaluation.snapshot();
-        List<CheckRuns> checks = sortChecksWorstFirst();
-        Job.State state = evaluation.state();
-        Optional<Job.Expectation> next = evaluation.nextExpectedRun().flatMap(this::toExpectation);
-        List<PastRun> runs = buildJobTimeline(withTrashedGroups(selectTimelineChecks()), next);
-        List<Job.CheckState> described = IntStream.range(0, checks.size())
-                .filter(i -> checkFilter.test(i, checks.get(i).check().key().labels()))
-                .mapToObj(checks::get)
-                .map(check -> describeCheck(check, evaluation.checks().size() == 1 ? runs : buildCheckTimeline(check)))
+        List<CheckSummary> listed = JobEvaluation.first(listedMax, listedChecks(), worstFirst());
+        List<CheckRuns> selected = IntStream.range(0, listed.size())
+                .filter(i -> checkFilter.test(i, evaluation.keyOf(listed.get(i))))
+                .mapToObj(i -> evaluation.open(listed.get(i)))
                 .toList();
+        List<CheckRuns> recent = new RecentChecks(evaluation).open(/* hasRunTable= */ !selected.isEmpty());
+        Optional<Job.Expectation> next = evaluation.nextExpectedRun().flatMap(JobDescriber::toExpectation);
+        List<PastRun> runs = buildJobTimeline(recent, next);
+        RunLabelAdvice runLabels =
+                RunLabelAdvice.of(evaluation, selected.isEmpty() ? List.of() : AlertProblems.of(evaluation));
+        Map<CheckRuns, Job.Advice> advice = new JobAdvisor(evaluation, runLabels).advise(selected);
         Optional<FailureCause> failure = evaluation.latestFailure();
-        Optional<CheckRuns> worstCheck = checks.stream()
-                .filter(check -> evaluation.stateOf(check) == state)
-                .findFirst();
+        Optional<CheckRuns> worstCheck = findWorstCheck(listed);
         return new Job(
                 snapshot.name(),
-                state,
+                evaluation.state(),
                 snapshot.storedGroups(),
-                (int) checks.stream()
-                                .filter(check -> evaluation.failureOf(check).isPresent())
-                                .count()
-                        + snapshot.omitted().failing(),
+                (int) troubled(CheckSummary::isFailing).count(),
                 evaluation.lastRunNanos(canSeeAllGroups),
                 worstCheck.flatMap(check -> findJobLastSuccess(check, runs)),
                 next,
                 summarizeOverdueChecks(),
                 failure,
                 failure.filter(cause -> !cause.output().isEmpty()).or(this::findLastFailureOutput),
-                checks.stream()
-                        .flatMap(check -> check.startedRuns().runningSince().stream())
-                        .min(Comparator.naturalOrder()),
+                evaluation.runningSince(),
                 runs,
-                described.isEmpty() ? List.of() : collectRecentResults(withTrashedGroups(evaluation.checks())),
+                selected.isEmpty() ? List.of() : collectRecentResults(withTrashedGroups(recent)),
                 collectLatestWarnings(),
-                checks.stream()
-                        .flatMap(check -> evaluation.detectFlapping(check).stream())
-                        .limit(LISTED_MAX)
+                evaluation.openFirst(LISTED_MAX, troubled(check -> check.trouble().isFlapping()), worstFirst()).stream()
+                        .flatMap(check -> ActiveFailures.detectFlapping(check).stream())
                         .toList(),
-                checks.stream()
+                Stream.concat(worstCheck.stream(), recent.stream().filter(CheckRuns::isListed))
                         .flatMap(check -> visiblePingSettings(check).stream())
                         .max(Comparator.comparingLong(Job.DeclaredSettings::sinceNanos)),
                 worstCheck.map(new StateExplanations(evaluation)::explainState).orElse(""),
-                described.isEmpty() ? List.of() : GroupingHints.of(evaluation),
-                checks.size() + snapshot.omitted().listed(),
-                described);
+                selected.isEmpty() ? List.of() : GroupingHints.of(runLabels, recent),
+                evaluation.listedCount(),
+                selected.stream()
+                        .map(check -> describeCheck(
+                                check,
+                                snapshot.hasSeveralChecks() ? buildCheckTimeline(check) : runs,
+                                Optional.ofNullable(advice.get(check))))
+                        .toList());
     }
 
-    private List<CheckRuns> sortChecksWorstFirst() {
-        return evaluation.checks().stream()
-                .filter(evaluation::isListed)
-                .sorted(Comparator.<CheckRuns>comparingInt(
-                                check -> evaluation.stateOf(check).rank())
-                        .thenComparingLong(check -> -check.check().latestGroup().lastActivityNanos()))
-                .toList();
+    private Stream<CheckSummary> listedChecks() {
+        return evaluation.summaries().stream().filter(CheckSummary::isListed);
     }
 
-    private Job.CheckState describeCheck(CheckRuns check, List<PastRun> runs) {
-        StateExplanations explanations = new StateExplanations(evaluation);
+    private Stream<CheckSummary> troubled(Predicate<CheckSummary> filter) {
+        return evaluation.troubled().stream().filter(filter);
+    }
+
+    private Comparator<CheckSummary> worstFirst() {
+        return Comparator.<CheckSummary>comparingInt(check -> evaluation.stateOf(check).rank())
+                .thenComparing(CheckSummary.LATEST_ACTIVITY);
+    }
+
+    /** Returns the check that gives the job its state. A new check may be listed before it. */
+    private Optional<CheckRuns> findWorstCheck(List<CheckSummary> listed) {
+        Predicate<CheckSummary> isWorst = check -> evaluation.stateOf(check) == evaluation.state();
+        return listed.stream()
+                .filter(isWorst)
+                .findFirst()
+                .or(() -> listedChecks().filter(isWorst).min(CheckSummary.LATEST_ACTIVITY))
+                .map(evaluation::open);
+    }
+
+    private Job.CheckState describeCheck(CheckRuns check, List<PastRun> runs, Optional<Job.Advice> advice) {
         return new Job.CheckState(
                 check.check().key().labels(),
                 check.check().latestGroup().key(),
                 evaluation.stateOf(check),
-                explanations.explainState(check),
-                canSeeAllGroups || !check.check().hasGroupWith(GroupRuns.Presence.AWAITED) ? check.lastRunNanos() : 0,
+                new StateExplanations(evaluation).explainState(check),
+                canSeeAllGroups || !check.check().isPlaceholder() ? check.lastRunNanos() : 0,
                 findCheckLastSuccess(check, () -> runs),
-                evaluation.expectedRunOf(check).flatMap(this::toExpectation),
-                evaluation.failureOf(check).map(ActiveFailures.Failure::cause),
-                evaluation.detectFlapping(check),
+                evaluation.expectedRunOf(check).flatMap(JobDescriber::toExpectation),
+                check.failure().map(ActiveFailures.Failure::cause),
+                ActiveFailures.detectFlapping(check),
                 check.startedRuns().runningSince(),
                 runs,
                 collectRecentResults(List.of(check)),
                 visiblePingSettings(check),
-                explanations.suggestSettings(check));
+                advice);
     }
 
     /**
@@ -124,17 +137,17 @@ record JobDescriber(
      * job's runs, because their groups are gone.
      */
     private Optional<Instant> findJobLastSuccess(CheckRuns worstCheck, List<PastRun> runs) {
-        boolean isOnlyCheck = evaluation.checks().size() == 1;
-        boolean hasPredecessors = isOnlyCheck && worstCheck.check().hasGroupWith(GroupRuns.Presence.AWAITED);
+        boolean isOnlyCheck = !evaluation.snapshot().hasSeveralChecks();
+        boolean hasPredecessors = isOnlyCheck && worstCheck.check().isPlaceholder();
         return findCheckLastSuccess(worstCheck, () -> isOnlyCheck ? runs : buildCheckTimeline(worstCheck))
                 .or(() -> hasPredecessors ? LastSuccessFinder.findInRuns(runs) : Optional.empty());
     }
 
     private Optional<Instant> findCheckLastSuccess(CheckRuns check, Supplier<List<PastRun>> runs) {
-        if (check.check().latestGroup().presence() == GroupRuns.Presence.AWAITED) {
+        if (check.check().isPlaceholder()) {
             return Optional.empty();
         }
-        boolean hasJobHistory = canSeeAllGroups && evaluation.checks().size() == 1;
+        boolean hasJobHistory = canSeeAllGroups && !evaluation.snapshot().hasSeveralChecks();
         return LastSuccessFinder.findForCheck(
                 check, () -> hasJobHistory || RunTimeline.pushHistoryOf(check).isPresent() ? runs.get() : List.of());
     }
@@ -150,8 +163,8 @@ record JobDescriber(
                         settings.sinceNanos()));
     }
 
-    private Optional<Job.Expectation> toExpectation(ExpectedRun expected) {
-        JobPolicy policy = expected.latestCheck().policy();
+    private static Optional<Job.Expectation> toExpectation(ExpectedRun expected) {
+        JobPolicy policy = expected.policy();
         return expected.schedule()
                 .get()
                 .map(schedule -> new Job.Expectation(
@@ -162,7 +175,7 @@ record JobDescriber(
                         policy.scheduleOrigin(),
                         policy.scheduleKey().ruleNumber(),
                         policy.graceOrigin(),
-                        evaluation.isExplainedByFailure(expected)));
+                        expected.isExplainedByFailure()));
     }
 
     /**
@@ -170,8 +183,8 @@ record JobDescriber(
      * duplicate each other's successes, so beyond a budget, a check with several groups is included only if it has
      * failed.
      */
-    private List<CheckRuns> selectTimelineChecks() {
-        List<CheckRuns> latestFirst = new ArrayList<>(evaluation.checks());
+    private static List<CheckRuns> selectTimelineChecks(List<CheckRuns> recent) {
+        List<CheckRuns> latestFirst = new ArrayList<>(recent);
         latestFirst.sort(Comparator.comparingLong(check -> -check.lastRunNanos()));
         Set<CheckRuns> excess = new HashSet<>();
         int olderGroups = 0;
@@ -181,7 +194,7 @@ record JobDescriber(
             }
             olderGroups += check.check().groups().size() - 1;
         }
-        List<CheckRuns> checks = new ArrayList<>(evaluation.checks());
+        List<CheckRuns> checks = new ArrayList<>(recent);
         checks.removeIf(check -> excess.contains(check) && check.isFailureFree());
         checks.replaceAll(check -> excess.contains(check) ? check.withoutOldSuccesses() : check);
         return checks;
@@ -223,61 +236,60 @@ record JobDescriber(
                 .toList();
     }
 
-    private List<PastRun> buildJobTimeline(List<CheckRuns> checks, Optional<Job.Expectation> next) {
-        boolean hasSeveralExpected = evaluation.expectedRuns().size() > 1;
+    private List<PastRun> buildJobTimeline(List<CheckRuns> recent, Optional<Job.Expectation> next) {
+        boolean hasSeveralExpected = evaluation.expectedRunCount() > 1;
         List<PastRun> runs = new RunTimeline(
-                        checks,
+                        withTrashedGroups(selectTimelineChecks(recent)),
                         evaluation.snapshot().history().filter(any -> canSeeAllGroups),
                         next,
                         evaluation.clock().read())
                 .buildForJob(hasSeveralExpected);
-        return hasSeveralExpected ? MissedRuns.markMissed(runs, evaluation) : runs;
+        return hasSeveralExpected ? MissedRuns.markMissed(runs, evaluation, recent) : runs;
     }
 
     /** Builds the run timeline of a single check. A check that ran once does not miss the runs of a learned interval. */
     private List<PastRun> buildCheckTimeline(CheckRuns check) {
         Optional<ExpectedRun> expected =
-                evaluation.expectedRunOf(check).filter(run -> run.checks().size() == 1 || !check.hasRunOnce());
+                evaluation.expectedRunOf(check).filter(run -> !evaluation.isShared(run) || !check.hasRunOnce());
         return new RunTimeline(
                         List.of(check),
                         RunTimeline.pushHistoryOf(check),
-                        expected.flatMap(this::toExpectation),
+                        expected.flatMap(JobDescriber::toExpectation),
                         evaluation.clock().read())
                 .buildForCheck();
     }
 
     private Job.OverdueChecks summarizeOverdueChecks() {
         // If a job has only one check, the check need not be listed.
-        Predicate<ExpectedRun> isOneOfSeveral =
-                each -> each.isPerCheck() && evaluation.checks().size() > 1;
-        List<Job.OverdueCheck> overdue = evaluation.missedRuns().stream()
-                .filter(isOneOfSeveral)
-                .map(each -> new Job.OverdueCheck(
-                        each.latestCheck().check().key().labels(),
-                        each.latestCheck().lastRunNanos()))
-                .sorted(Comparator.comparingLong(Job.OverdueCheck::lastRunNanos).thenComparing(Job.OverdueCheck::key))
-                .toList();
-        int evaluatedCount =
-                evaluation.expectedRuns().stream().noneMatch(isOneOfSeveral) ? 0 : evaluation.expectedCheckCount();
+        if (!evaluation.snapshot().hasSeveralChecks() || !evaluation.expectsAnyCheckSeparately()) {
+            return new Job.OverdueChecks(0, 0, List.of());
+        }
+        List<CheckSummary> missed =
+                evaluation.missedChecks().filter(check -> !check.isPlaceholder()).toList();
         return new Job.OverdueChecks(
-                overdue.isEmpty()
-                        ? 0
-                        : overdue.size() + evaluation.snapshot().omitted().missed(),
-                evaluatedCount,
-                overdue.stream().limit(LISTED_MAX).toList());
+                missed.size(),
+                evaluation.expectedCheckCount(),
+                JobEvaluation.first(LISTED_MAX, missed.stream(), CheckSummary.LATEST_RUN.reversed()).stream()
+                        .map(check -> new Job.OverdueCheck(evaluation.keyOf(check), check.lastRunNanos()))
+                        .toList());
     }
 
     private Optional<FailureCause> findLastFailureOutput() {
-        return evaluation.checks().stream()
-                .flatMap(check -> ActiveFailures.findLastOutput(check).stream())
-                .reduce(FailureCause::mostRecent);
+        return troubled(check -> check.trouble().outputNanos() != 0)
+                .max(Comparator.comparingLong(check -> check.trouble().outputNanos()))
+                .flatMap(check -> ActiveFailures.findLastOutput(evaluation.open(check)));
     }
 
     /** Returns the latest warning of each kind. An invalid schedule is already among the invalid settings. */
     private List<Job.TimedWarning> collectLatestWarnings() {
         Map<Warning.Kind, Job.TimedWarning> latest = new EnumMap<>(Warning.Kind.class);
-        evaluation.snapshot().checks().stream()
-                .flatMap(check -> check.groups().stream())
+        evaluation
+                .openFirst(
+                        JobChecks.UNCACHED_MAX,
+                        evaluation.summaries().stream().filter(CheckSummary::hasWarnings),
+                        CheckSummary.LATEST_ACTIVITY)
+                .stream()
+                .flatMap(check -> check.check().groups().stream())
                 .filter(each -> !each.group().runs().warnings().isEmpty() && !each.isDeleted())
                 .map(GroupRuns::group)
                 .flatMap(group -> group.runs().warnings().stream()

@@ -1,115 +1,177 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.common.tree.TopK;
 import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.policy.JobPolicy;
+import dev.quorumgate.gateway.schedule.DueTime;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.Label;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-
-/** The states (failing, overdue, new or ok) of a job and its checks at a given instant. */
+/**
+ * The states (failing, overdue, new or ok) of a job and its checks at a given instant. This is their only definition.
+ * It reads only the summaries of the checks, so a job of any size is evaluated in the same way.
+ */
 final class JobEvaluation {
-    private final JobSnapshot snapshot;
-    private final EvaluationClock clock;
-    private final List<CheckRuns> checks = new ArrayList<>();
-    private final Map<CheckRuns, ActiveFailures.Failure> failures = new LinkedHashMap<>();
-    private final List<ExpectedRun> expectedRuns;
-    private final Map<CheckRuns, ExpectedRun> expectedRunByCheck = new HashMap<>();
+    private final JobChecks checks;
+    private final List<CheckSummary> summaries;
+    private final LearnedRuns learned;
 
-    private @Nullable ChangingLabels changingLabels;
+    /** The checks with any failure or missed run of their own, which are few in most jobs. */
+    private final List<CheckSummary> troubled = new ArrayList<>();
 
-    JobEvaluation(JobSnapshot snapshot, EvaluationClock clock) {
-        this.snapshot = snapshot;
-        this.clock = clock;
-        snapshot.checks().forEach(check -> checks.add(new CheckRuns(check, snapshot, clock)));
-        checks.forEach(check -> ActiveFailures.findFailure(check).ifPresent(failure -> failures.put(check, failure)));
-        this.expectedRuns = ExpectedRun.findAll(checks, snapshot, clock);
-        expectedRuns.forEach(expectedRun ->
-                expectedRun.checks().forEach(check -> expectedRunByCheck.putIfAbsent(check, expectedRun)));
+    /** The check with the earliest deadline. A missed declared schedule takes precedence over a learned interval. */
+    private @Nullable CheckSummary next;
+
+    private Job.State state = Job.State.NEW;
+    private long runningSinceNanos = CheckSummary.NEVER;
+    private int listedCount;
+    private int expectedCount;
+    private int perCheckCount;
+
+    JobEvaluation(JobChecks checks, List<CheckSummary> summaries) {
+        this.checks = checks;
+        this.summaries = summaries;
+        this.learned = new LearnedRuns(checks, summaries);
+        summaries.forEach(this::add);
     }
 
-    /** Returns whether a check is shown. Deleting its groups does not end a failure or a run in progress. */
-    boolean isListed(CheckRuns check) {
-        return check.check().exists()
-                || failures.containsKey(check)
-                || check.startedRuns().runningSince().isPresent();
+    private void add(CheckSummary check) {
+        if (check.hasTrouble()) {
+            troubled.add(check);
+        }
+        if (check.isListed()) {
+            listedCount++;
+            runningSinceNanos = Math.min(runningSinceNanos, check.runningSinceNanos());
+            // A job is new only if all its checks are new.
+            Job.State own = stateOf(check);
+            state = state == Job.State.NEW || own.rank() < state.rank() ? own : state;
+        }
+        if (deadlineOf(check) != CheckSummary.NEVER) {
+            expectedCount++;
+            perCheckCount += isExpectedSeparately(check) ? 1 : 0;
+            boolean isEarlier = next == null
+                    || (hasMissedDeclaredRun(check) == hasMissedDeclaredRun(next)
+                            ? deadlineOf(check) < deadlineOf(next)
+                            : hasMissedDeclaredRun(check));
+            next = isEarlier ? check : next;
+        }
     }
 
-    Job.State stateOf(CheckRuns check) {
-        Optional<ExpectedRun> expectedRun = expectedRunOf(check);
-        if (failures.containsKey(check)) {
+    private boolean hasMissedDeclaredRun(CheckSummary check) {
+        return !check.usesLearnedInterval() && isOverdue(check);
+    }
+
+    Job.State stateOf(CheckSummary check) {
+        if (check.isFailing()) {
             return Job.State.FAILING;
         }
-        if (expectedRun.filter(run -> clock.isOverdue(run.due())).isPresent()) {
-            return Job.State.OVERDUE;
-        }
-        boolean canBeEvaluated = check.policy().usesLearnedInterval()
-                ? expectedRun.isPresent() || snapshot.learnedDueTime().isPresent()
-                : check.policy().schedule().isEmpty() || check.lastRunNanos() != 0;
+        return isOverdue(check)
+                ? Job.State.OVERDUE
+                : stateWithoutProblem(check.policy(), check.lastRunNanos(), snapshot().learnedDueTime());
+    }
+
+    /** Returns the state of a check that is neither failing nor overdue. */
+    static Job.State stateWithoutProblem(JobPolicy policy, long lastRunNanos, Optional<DueTime> learnedDueTime) {
+        boolean canBeEvaluated = policy.usesLearnedInterval()
+                ? learnedDueTime.isPresent()
+                : policy.schedule().isEmpty() || lastRunNanos != 0;
         return canBeEvaluated ? Job.State.OK : Job.State.NEW;
     }
 
-    /** Returns the worst state among the job's checks. A job is new only if all its checks are new. */
+    Job.State stateOf(CheckRuns check) {
+        return stateOf(checks.summaryOf(check));
+    }
+
+    /** Returns the worst state among the job's checks. */
     Job.State state() {
-        Job.State worst = Job.State.NEW;
-        for (CheckRuns check : checks) {
-            Job.State state = isListed(check) ? stateOf(check) : Job.State.NEW;
-            worst = worst == Job.State.NEW || state.rank() < worst.rank() ? state : worst;
-        }
-        return worst;
+        return state;
     }
 
-    /**
-     * Returns whether the job has anything to show: a stored group, a failure, an expected run or a run in progress.
-     */
+    /** Returns when a check becomes overdue, in Unix seconds, or {@link CheckSummary#NEVER}. */
+    long deadlineOf(CheckSummary check) {
+        Optional<ExpectedRun> run = learned.runOf(check);
+        return run.isPresent() ? run.get().due().overdue() : check.deadlineSeconds();
+    }
+
+    private boolean isOverdue(CheckSummary check) {
+        return clock().isAfter(TimeUnit.SECONDS.toNanos(deadlineOf(check)));
+    }
+
+    /** Returns whether only the check's own runs satisfy its schedule, if it has one. */
+    boolean isExpectedSeparately(CheckSummary check) {
+        return check.usesLearnedInterval()
+                ? learned.runOf(check).filter(ExpectedRun::isPerCheck).isPresent()
+                : !check.isPlaceholder();
+    }
+
+    /** Returns the overdue checks whose missing run no failure explains, except for a run of the whole job. */
+    Stream<CheckSummary> missedChecks() {
+        return Stream.concat(
+                        troubled.stream().filter(this::isExpectedSeparately),
+                        summaries.subList(summaries.size() - checks.placeholderCount(), summaries.size()).stream()
+                                .filter(check -> !check.usesLearnedInterval()))
+                .filter(check -> isOverdue(check) && !check.explainsMissingRunAfter(check.lastRunNanos()));
+    }
+
+    /** Returns the checks of which any should have run, if the whole job has missed its learned interval. */
+    List<CheckSummary> checksOfMissedJobWideRun() {
+        return learned.jobWideRun()
+                .filter(run -> clock().isOverdue(run.due()) && !run.isExplainedByFailure())
+                .map(any -> learned.jobWideChecks())
+                .orElse(List.of());
+    }
+
+    /** Returns whether the job has a stored group, a failure, an expected run or a run in progress. */
     boolean jobExists() {
-        return snapshot.storedGroups() > 0
-                || !failures.isEmpty()
-                || !expectedRuns.isEmpty()
-                || checks.stream()
-                        .anyMatch(check -> check.startedRuns().runningSince().isPresent()
-                                || check.check().hasGroupWith(GroupRuns.Presence.AWAITED));
+        return snapshot().storedGroups() > 0
+                || state == Job.State.FAILING
+                || expectedCount > 0
+                || runningSince().isPresent()
+                || checks.placeholderCount() > 0;
     }
 
-    /**
-     * Returns whether an expected run is missing because it did not finish or its push was rejected. The failure's
-     * alert then makes an overdue alert unnecessary.
-     */
-    boolean isExplainedByFailure(ExpectedRun expectedRun) {
-        return !failures.isEmpty()
-                && expectedRun.checks().stream()
-                        .flatMap(check -> failureOf(check).stream())
-                        .map(ActiveFailures.Failure::cause)
-                        .anyMatch(failure -> failure.explainsMissingRun()
-                                && failure.timeNanos()
-                                        >= expectedRun.latestCheck().lastRunNanos());
+    /** Returns the start of the oldest run in progress. */
+    Optional<Instant> runningSince() {
+        return runningSinceNanos == CheckSummary.NEVER
+                ? Optional.empty()
+                : Optional.of(Instant.ofEpochSecond(0, runningSinceNanos));
     }
 
-    /** Returns the overdue runs that no failure explains. */
-    List<ExpectedRun> missedRuns() {
-        return expectedRuns.stream()
-                .filter(each -> clock.isOverdue(each.due()) && !isExplainedByFailure(each))
-                .toList();
+    Optional<ExpectedRun> expectedRunOf(CheckRuns check) {
+        return learned.runOf(checks.summaryOf(check)).or(() -> ExpectedRun.findDeclared(check));
     }
 
-    /**
-     * Returns the expected run with the earliest deadline. A missed declared schedule takes precedence over a learned
-     * interval.
-     */
+    Optional<ExpectedRun> learnedRunOf(CheckSummary check) {
+        return learned.runOf(check);
+    }
+
+    /** Returns whether other checks can deliver this run too. */
+    boolean isShared(ExpectedRun run) {
+        return run.policy().usesLearnedInterval()
+                && !run.isPerCheck()
+                && learned.jobWideChecks().size() > 1;
+    }
+
     Optional<ExpectedRun> nextExpectedRun() {
-        return expectedRuns.stream()
-                .min(Comparator.<ExpectedRun, Boolean>comparing(each ->
-                                each.latestCheck().policy().usesLearnedInterval() || !clock.isOverdue(each.due()))
-                        .thenComparingLong(each -> each.due().overdue()));
+        return Optional.ofNullable(next)
+                .flatMap(check -> learned.runOf(check).or(() -> ExpectedRun.findDeclared(open(check))));
     }
 
     Optional<FailureCause> latestFailure() {
-        return failures.values().stream().map(ActiveFailures.Failure::cause).reduce(FailureCause::mostRecent);
+        return troubled.stream()
+                .filter(CheckSummary::isFailing)
+                .max(Comparator.comparingLong(check -> check.trouble().failedAtNanos()))
+                .flatMap(check -> open(check).failure())
+                .map(ActiveFailures.Failure::cause);
     }
 
     /**
@@ -119,57 +181,73 @@ final class JobEvaluation {
      *     because their last run may come from a hidden group
      */
     long lastRunNanos(boolean canSeeAllGroups) {
-        return checks.stream()
-                .filter(check -> canSeeAllGroups || !check.check().hasGroupWith(GroupRuns.Presence.AWAITED))
-                .mapToLong(CheckRuns::lastRunNanos)
-                .max()
-                .orElse(0);
+        long last = 0;
+        for (CheckSummary check : summaries) {
+            last = canSeeAllGroups || !check.isPlaceholder() ? Math.max(last, check.lastRunNanos()) : last;
+        }
+        return last;
     }
 
-    Optional<ActiveFailures.Failure> failureOf(CheckRuns check) {
-        return Optional.ofNullable(failures.get(check));
+    /** Returns all checks, including those that ended when their groups were deleted. */
+    List<CheckSummary> summaries() {
+        return summaries;
     }
 
-    Optional<Job.FlappingCheck> detectFlapping(CheckRuns check) {
-        return failures.containsKey(check) || !isListed(check)
-                ? Optional.empty()
-                : ActiveFailures.detectFlapping(check);
+    List<CheckSummary> troubled() {
+        return troubled;
     }
 
-    Optional<ExpectedRun> expectedRunOf(CheckRuns check) {
-        return Optional.ofNullable(expectedRunByCheck.get(check));
+    int listedCount() {
+        return listedCount;
     }
 
     /** Returns the number of checks that are expected to run. */
     int expectedCheckCount() {
-        boolean hasJobWideRun = expectedRuns.stream()
-                .anyMatch(run -> !run.isPerCheck() && run.latestCheck().policy().usesLearnedInterval());
-        return expectedRunByCheck.size()
-                + snapshot.omitted().scheduled()
-                + (hasJobWideRun ? snapshot.omitted().unscheduled() : 0);
+        return expectedCount;
     }
 
-    List<ExpectedRun> expectedRuns() {
-        return expectedRuns;
+    int expectedRunCount() {
+        return expectedCount - Math.max(0, learned.jobWideChecks().size() - 1);
     }
 
-    /** Returns the job's checks, including checks that ended when their groups were deleted. */
-    List<CheckRuns> checks() {
-        return checks;
+    boolean expectsAnyCheckSeparately() {
+        return perCheckCount > 0;
     }
 
-    ChangingLabels changingLabels() {
-        if (changingLabels == null) {
-            changingLabels = new ChangingLabels(this);
+    /** Returns the first checks in some order, without sorting the others. */
+    static List<CheckSummary> first(int count, Stream<CheckSummary> candidates, Comparator<CheckSummary> order) {
+        TopK<CheckSummary> first = new TopK<>(order, count);
+        candidates.forEach(first::offer);
+        return first.toSortedList();
+    }
+
+    /** Evaluates the first checks in some order in full. */
+    List<CheckRuns> openFirst(int count, Stream<CheckSummary> candidates, Comparator<CheckSummary> order) {
+        return first(count, candidates, order).stream().map(this::open).toList();
+    }
+
+    CheckRuns open(CheckSummary check) {
+        return checks.open(check);
+    }
+
+    GroupingKey keyOf(CheckSummary check) {
+        return checks.keyOf(check);
+    }
+
+    /** Returns the labels that all the given checks have, of which there must be at least one. */
+    List<Label> commonLabelsOf(List<CheckSummary> some) {
+        List<Label> common = new ArrayList<>(keyOf(some.get(0)).labels());
+        for (int i = 1; i < some.size() && common.size() > 1; i++) {
+            common.retainAll(keyOf(some.get(i)).labels());
         }
-        return changingLabels;
+        return common;
     }
 
     JobSnapshot snapshot() {
-        return snapshot;
+        return checks.job();
     }
 
     EvaluationClock clock() {
-        return clock;
+        return checks.clock();
     }
 }

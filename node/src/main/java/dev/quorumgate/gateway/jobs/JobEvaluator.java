@@ -62,7 +62,7 @@ public final class JobEvaluator {
 
     JobEvaluator(StateView view, Permissions permissions, Instant now, JobCache cache, Object lock) {
         this.view = view;
-        this.reader = new JobReader(view, permissions, now, cache);
+        this.reader = new JobReader(view, permissions, now);
         this.now = now;
         this.cache = cache;
         this.lock = lock;
@@ -84,7 +84,7 @@ public final class JobEvaluator {
 
     /**
      * Returns the named job with the checks that the filter selects by list position and check key, or empty if the job
-     * does not exist. The filter is offered at least the first {@code listedMax} checks, and beyond them only some.
+     * does not exist. The filter is offered at least the first {@code listedMax} checks.
      */
     public Optional<Job> findJobWithChecks(String name, long listedMax, BiPredicate<Integer, GroupingKey> checkFilter) {
         return findJob(
@@ -96,9 +96,9 @@ public final class JobEvaluator {
                 ? Optional.empty()
                 : withinMemoryLimit(
                         name,
-                        () -> Optional.of(evaluate(name, listedMax, Set.of()))
+                        () -> Optional.of(evaluate(name, /* hasDetails= */ true))
                                 .filter(JobEvaluation::jobExists)
-                                .map(evaluation -> newDescriber(evaluation).describeJob(checkFilter)));
+                                .map(evaluation -> newDescriber(evaluation).describeJob(listedMax, checkFilter)));
     }
 
     /** Returns the grouping keys to delete in order to retire a job, or only the check with the given key. */
@@ -108,38 +108,44 @@ public final class JobEvaluator {
 
     /** Returns why a stored group's last run failed, or empty if it did not fail. */
     public Optional<FailureCause> findFailure(Group group) {
-        JobSnapshot snapshot = reader.readSingleGroup(group);
-        long checkKeyHash = snapshot.checks().get(0).latestGroup().groupPolicy().checkKeyHashOf(group.key());
-        Supplier<Duration> defaultLimit = () -> defaultLimits.computeIfAbsent(checkKeyHash, any -> {
-            JobSnapshot job = readCheckOf(group);
-            return StartedRuns.learnLimit(job.checks().get(0), job);
-        });
-        return ActiveFailures.findLastFailure(
-                new CheckRuns(snapshot.checks().get(0), snapshot, new EvaluationClock(now), defaultLimit));
+        Supplier<Duration> defaultLimit = () -> defaultLimits.computeIfAbsent(
+                reader.policyOfStored(group).checkKeyHashOf(group.key()), any -> {
+                    CheckRuns whole = readCheckOf(group);
+                    return StartedRuns.learnLimit(whole.check(), whole.job());
+                });
+        return ActiveFailures.findLastFailure(reader.readSingleGroup(group, defaultLimit));
     }
 
     /** Returns when a stored group should have run, if its check is evaluated separately and is overdue. */
     public Optional<Instant> findMissedRunTime(Group group) {
-        String job = group.key().job();
-        JobEvaluation alone = new JobEvaluation(readCheckOf(group), new EvaluationClock(now));
-        CheckRuns check = alone.checks().get(0);
+        CheckRuns check = readCheckOf(group);
+        if (!check.check().latestGroup().key().equals(group.key())) {
+            return Optional.empty();
+        }
         // Whether a learned interval applies also depends on the job's other checks.
-        return check.policy().usesLearnedInterval() && ExpectedRun.hasExceededLongestGap(check)
-                ? withinMemoryLimit(job, () -> findMissedRunTime(group, evaluate(job, 0, Set.of())))
-                : findMissedRunTime(group, alone);
+        Optional<ExpectedRun> expected =
+                check.policy().usesLearnedInterval() && LearnedRuns.Silence.of(check).isPresent()
+                        ? withinMemoryLimit(group.key().job(), () -> findRunInJob(check.check().key().labels()))
+                        : ExpectedRun.findDeclared(check);
+        return expected.filter(run -> run.isPerCheck() && run.due().isOverdue(now) && !run.isExplainedByFailure())
+                .map(run -> run.due().expectedAt());
     }
 
-    private static Optional<Instant> findMissedRunTime(Group group, JobEvaluation evaluation) {
-        return evaluation.missedRuns().stream()
-                .filter(each -> each.isPerCheck()
-                        && each.latestCheck().check().latestGroup().key().equals(group.key()))
-                .map(each -> each.due().expectedAt())
-                .findAny();
+    private Optional<ExpectedRun> findRunInJob(GroupingKey checkKey) {
+        JobEvaluation evaluation = evaluate(checkKey.job(), /* hasDetails= */ false);
+        return evaluation.troubled().stream()
+                .filter(check -> check.keyHash() == checkKey.hash64())
+                .findFirst()
+                .flatMap(check -> evaluation.expectedRunOf(evaluation.open(check)));
     }
 
-    private JobSnapshot readCheckOf(Group group) {
+    private CheckRuns readCheckOf(Group group) {
+        String job = group.key().job();
         return reader.tryReadCheckOf(group)
-                .orElseGet(() -> withinMemoryLimit(group.key().job(), () -> reader.readCheckOf(group)));
+                .orElseGet(() -> withinMemoryLimit(job, () -> reader.read(job, /* hasDetails= */ true)
+                        .evaluateChecksOf(each -> each.key().equals(group.key()), Set.of())
+                        .findFirst()
+                        .orElseThrow()));
     }
 
     /** Returns the given stored groups for which {@link #findFailure} finds a failure. */
@@ -165,8 +171,8 @@ public final class JobEvaluator {
     /** Visits at least all jobs that have a failure or are overdue. */
     void forEachPossibleProblem(BiConsumer<String, JobStatus> action) {
         scanJobs(
-                /* onlyProblems= */ true, (job, fastPathState, lastRunNanos) -> {
-                    if (fastPathState == null) {
+                /* onlyProblems= */ true, (job, healthyState, lastRunNanos) -> {
+                    if (healthyState == null) {
                         action.accept(job, statusOf(job));
                     }
                 });
@@ -190,11 +196,11 @@ public final class JobEvaluator {
     }
 
     private JobStatus updateStatus(JobCache.Key<JobStatus> key, long fingerprint) {
-        JobEvaluation evaluation = evaluate(key.job(), 0, Set.of());
+        JobEvaluation evaluation = evaluate(key.job(), /* hasDetails= */ false);
         JobStatus status =
                 JobStatus.of(evaluation, fingerprint, reader.hasTrash(key.job()), reader.canSeeAllGroupsOf(key.job()));
         // A client can ask for any name.
-        if (!evaluation.checks().isEmpty()) {
+        if (!evaluation.summaries().isEmpty()) {
             cache.put(key, status);
         }
         return status;
@@ -203,13 +209,16 @@ public final class JobEvaluator {
     /** Returns a job without its checks, as shown in the job list. */
     Job summarize(String job) {
         return withinMemoryLimit(
-                job, () -> newDescriber(evaluate(job, 1, Set.of())).describeJob((position, checkKey) -> false));
+                job, () -> newDescriber(evaluate(job, /* hasDetails= */ true)).describeJob(1, (position, checkKey) -> false));
     }
 
-    /** Evaluates a job with all its expired and deleted groups. */
-    void evaluateWithTombstones(String job, Consumer<JobEvaluation> action) {
+    /** Evaluates the checks of a job that have expired or deleted groups, with all of these. */
+    void evaluateTombstones(String job, Consumer<List<CheckRuns>> action) {
+        Set<GroupRuns.Presence> gone = Set.of(GroupRuns.Presence.EXPIRED, GroupRuns.Presence.DELETED);
         withinMemoryLimit(job, () -> {
-            action.accept(evaluate(job, 0, Set.of(GroupRuns.Presence.EXPIRED, GroupRuns.Presence.DELETED)));
+            action.accept(reader.read(job, /* hasDetails= */ false)
+                    .evaluateChecksOf(group -> gone.contains(group.presence()), gone)
+                    .toList());
             return job;
         });
     }
@@ -221,9 +230,9 @@ public final class JobEvaluator {
     }
 
     /** See {@link JobReader#read}. */
-    JobEvaluation evaluate(String job, int listedMax, Set<GroupRuns.Presence> unsampled) {
-        EvaluationClock clock = new EvaluationClock(now);
-        return new JobEvaluation(reader.read(job, listedMax, unsampled, clock), clock);
+    JobEvaluation evaluate(String job, boolean hasDetails) {
+        JobChecks checks = reader.read(job, hasDetails);
+        return new JobEvaluation(checks, checks.summarize(cache, reader.cacheKeyOf(JobChecks.Table.class, job)));
     }
 
     private <T> T withinMemoryLimit(String job, Supplier<T> work) {

@@ -49,8 +49,7 @@ final class JobGroups {
             policies.add(groupPolicy);
         });
         int size = groups.size();
-        this.resolver = new CheckKeyResolver(
-                CheckKeyResolver.isNeeded(policies) ? IntStream.range(0, size).mapToObj(this::runsAt) : Stream.empty());
+        this.resolver = new CheckKeyResolver(policies, this::stream);
         this.checkKeyHashes = new HashIndex(size);
         this.lastGroups = new int[size];
         this.previousGroups = new int[size];
@@ -101,12 +100,17 @@ final class JobGroups {
         return fingerprints[check];
     }
 
+    Stream<GroupRuns> stream() {
+        return IntStream.range(0, groups.size()).mapToObj(this::runsAt);
+    }
+
+    int checkOf(GroupRuns group) {
+        return checkKeyHashes.numberOf(resolver.resolveHash(group.key(), group.groupPolicy()));
+    }
+
     /** Returns the numbers of the checks of the matching groups, possibly repeated. */
     IntStream findChecks(Predicate<GroupRuns> filter) {
-        return IntStream.range(0, groups.size())
-                .filter(i -> filter.test(runsAt(i)))
-                .map(i -> checkKeyHashes.numberOf(
-                        resolver.resolveHash(groups.get(i).key(), policies.get(i))));
+        return stream().filter(filter).mapToInt(this::checkOf);
     }
 
     /** Returns a check without its old failure-free groups, unless their presence is {@code unsampled}. */

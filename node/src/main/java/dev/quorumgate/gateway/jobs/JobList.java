@@ -142,12 +142,12 @@ public final class JobList {
     }
 
     private static void forEachJob(JobEvaluator evaluator, Filter filter, BiConsumer<Job.State, SortKey> action) {
-        JobScanner.Visitor visitor = (job, fastPathState, lastRunNanos) -> {
+        JobScanner.Visitor visitor = (job, healthyState, lastRunNanos) -> {
             if (!filter.names.test(job)) {
                 return;
             }
-            if (fastPathState != null) {
-                action.accept(fastPathState, new SortKey(job, fastPathState.rank(), lastRunNanos, lastRunNanos));
+            if (healthyState != null) {
+                action.accept(healthyState, new SortKey(job, healthyState.rank(), lastRunNanos, lastRunNanos));
                 return;
             }
             JobStatus status = evaluator.statusOf(job);

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import java.util.function.Supplier;
 import com.google.common.base.Suppliers;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
@@ -66,7 +67,6 @@ final class JobReader {
     private final long nowNanos;
     private final JobPolicyFactory policies;
     private final List<GroupSelector> visibleGroups;
-    private final JobCache cache;
 
     // Cursors are efficient here, because lists look up jobs in sorted order.
     private final TreeCursor<String, PushHistory> histories;
@@ -77,12 +77,11 @@ final class JobReader {
      *
      * @param view the state view, filtered to the groups that the client may scrape
      */
-    JobReader(StateView view, Permissions permissions, Instant now, JobCache cache) {
+    JobReader(StateView view, Permissions permissions, Instant now) {
         this.view = view;
         this.permissions = permissions;
         this.canSeeAllJobs = permissions.isAllowedForAll(Permission.SCRAPE);
         this.visibleGroups = canSeeAllJobs ? List.of(GroupSelector.ALL) : permissions.selectors(Permission.SCRAPE);
-        this.cache = cache;
         this.now = now;
         this.nowNanos = ChronoUnit.NANOS.between(Instant.EPOCH, now);
         this.policies = new JobPolicyFactory(view.rules());
@@ -100,66 +99,31 @@ final class JobReader {
     }
 
     /**
-     * Reads a job. Of a large job, reads a {@linkplain CheckSampler sample} of the checks.
+     * Reads all checks of a job.
      *
-     * @param listedMax the number of checks to show, or 0 if only the job's status is needed, which has no details
-     * @param unsampled the presences of the groups that must all be included
-     * @param clock records the deadlines at which the sample changes
+     * @param hasDetails false if only the job's status is needed, which all clients with the same groups share
      */
-    JobSnapshot read(String job, int listedMax, Set<GroupRuns.Presence> unsampled, EvaluationClock clock) {
-        JobGroups groups = new JobGroups(visitor -> forEachRelevantGroup(job, visitor));
-        JobSnapshot snapshot = readWithoutChecks(
-                job, groups.storedCount(), listedMax == 0 ? new Redactor(permissions.withoutDetails()) : redactor());
-        if (groups.checkCount() <= CheckSampler.UNSAMPLED_MAX) {
-            List<Check> checks = toChecks(IntStream.range(0, groups.checkCount()), groups, snapshot, unsampled);
-            return snapshot.withAllChecks(checks);
-        }
-        CheckSampler sampler = new CheckSampler(snapshot, groups, listedMax, clock);
-        JobCache.Key<CheckSummary.Table> key = cacheKeyOf(CheckSummary.Table.class, job);
-        CheckSummary.Table previous = cache.find(key).orElse(CheckSummary.Table.EMPTY);
-        // One job must leave space for the statuses of all jobs.
-        long available = cache.availableBytes(key);
-        long bytesMax = Math.min(available, Math.max(previous.heapBytes(), available / 8 * 7));
-        cache.put(key, previous.update(groups, snapshot, clock, bytesMax, sampler::offer));
-        if (!unsampled.isEmpty()) {
-            groups.findChecks(group -> unsampled.contains(group.presence())).forEach(sampler::include);
-        }
-        includeExpectedChecks(job, groups, sampler);
-        List<Check> checks = toChecks(sampler.finish(), groups, snapshot, unsampled);
-        return snapshot.withSample(checks, sampler.omitted());
+    JobChecks read(String job, boolean hasDetails) {
+        JobGroups groups = readGroups(job);
+        JobSnapshot snapshot = readSnapshot(
+                job, groups.storedCount(), hasDetails ? redactor() : new Redactor(permissions.withoutDetails()));
+        List<Check> placeholders = new PlaceholderChecks(snapshot, groups, () -> findTrashedGroups(job))
+                .create().stream()
+                        .filter(check -> isVisible(check.latestGroup().key()))
+                        .toList();
+        return new JobChecks(snapshot, groups, placeholders, new EvaluationClock(now));
     }
 
-    /** Includes a check that spares each rule its placeholder, or else all deleted checks, which give its last run. */
-    private void includeExpectedChecks(String job, JobGroups groups, CheckSampler sampler) {
-        Rules rules = policies.rules();
-        Set<Integer> unmet = new HashSet<>();
-        rules.findExpectations(job).forEach(rule -> unmet.add(rule.ruleIndex()));
-        if (!unmet.isEmpty()) {
-            groups.findChecks(group -> !group.isDeleted() && rules.removeMatching(unmet, group.key()))
-                    .forEach(sampler::include);
-        }
-        if (!unmet.isEmpty()) {
-            groups.findChecks(group ->
-                            IntStream.of(rules.index().findMatches(group.key())).anyMatch(unmet::contains))
-                    .forEach(sampler::include);
-        }
-    }
-
-    private List<Check> toChecks(
-            IntStream numbers, JobGroups groups, JobSnapshot job, Set<GroupRuns.Presence> unsampled) {
-        List<Check> checks = new ArrayList<>();
-        numbers.forEach(number -> checks.add(groups.toCheck(number, job, unsampled)));
-        checks.sort(Comparator.comparing(check -> check.key().labels()));
-        checks.addAll(createPlaceholderChecks(job, checks));
-        return checks;
+    private JobGroups readGroups(String job) {
+        return new JobGroups(visitor -> forEachRelevantGroup(job, visitor));
     }
 
     /**
      * Reads only the check of a stored group, whose cost hardly depends on the job's other groups. Returns empty if the
-     * check is large, if the job has no other groups, or if their run labels may matter.
+     * check is large, if the job has no other groups, or if they may affect its key.
      */
     @SuppressWarnings("ReferenceEquality") // adjacent groups share their policy
-    Optional<JobSnapshot> tryReadCheckOf(Group group) {
+    Optional<CheckRuns> tryReadCheckOf(Group group) {
         String name = group.key().job();
         CheckKey checkKey = CheckKey.of(group.key(), policyOfStored(group).jobPolicy());
         long hash = checkKey.labels().hash64();
@@ -196,49 +160,33 @@ final class JobReader {
         if (members.isEmpty()
                 || members.size() > JobGroups.LATEST_MAX
                 || members.size() == groupCount[0]
-                || CheckKeyResolver.isNeeded(seenPolicies)) {
+                || CheckKeyResolver.isNeeded(seenPolicies)
+                || StrayGroups.mayExist(seenPolicies)) {
             return Optional.empty();
         }
-        JobSnapshot job = readWithoutChecks(name, members.size(), redactor());
-        return Optional.of(job.withSample(List.of(job.toCheck(checkKey, members)), CheckSampler.Omitted.NONE));
-    }
-
-    /** Reads a job with at least the check of a stored group, which is the first. */
-    JobSnapshot readCheckOf(Group group) {
-        String name = group.key().job();
-        JobGroups groups = new JobGroups(visitor -> forEachRelevantGroup(name, visitor));
-        JobSnapshot job = readWithoutChecks(name, groups.storedCount(), redactor());
-        IntStream number =
-                groups.findChecks(each -> each.key().equals(group.key())).limit(1);
-        return groups.checkCount() == 1
-                ? job.withAllChecks(toChecks(number, groups, job, Set.of()))
-                : job.withSample(
-                        number.mapToObj(each -> groups.toCheck(each, job, Set.of()))
-                                .toList(),
-                        CheckSampler.Omitted.NONE);
+        JobSnapshot job = readSnapshot(name, members.size(), redactor());
+        return Optional.of(new CheckRuns(job.toCheck(checkKey, members), job, new EvaluationClock(now)));
     }
 
     /**
-     * Reads a job as if it had only the given group, including any push that was rejected before a ping or restore
+     * Reads a check as if its job had only the given group, including any push that was rejected before a ping or restore
      * created the group.
      */
-    JobSnapshot readSingleGroup(Group group) {
+    CheckRuns readSingleGroup(Group group, Supplier<Duration> defaultLimit) {
         List<GroupRuns> groups =
                 new ArrayList<>(List.of(new GroupRuns(group, GroupRuns.Presence.STORED, policyOfStored(group))));
         Optional.ofNullable(view.history().refusedGroups().byKey().get(group.key()))
                 .flatMap(this::toRefusedGroupRuns)
                 .ifPresent(groups::add);
-        JobSnapshot job = readWithoutChecks(group.key().job(), 1, redactor());
-        return job.withAllChecks(List.of(job.toCheck(new CheckKey(group.key()), groups)));
+        JobSnapshot job = readSnapshot(group.key().job(), 1, redactor()).withSeveralChecks(false);
+        return new CheckRuns(job.toCheck(new CheckKey(group.key()), groups), job, new EvaluationClock(now), defaultLimit);
     }
 
-    private JobSnapshot readWithoutChecks(String job, int storedGroups, Redactor redactor) {
+    private JobSnapshot readSnapshot(String job, int storedGroups, Redactor redactor) {
         Optional<PushHistory> history = pushHistoryOf(job);
         return new JobSnapshot(
                 job,
-                List.of(),
-                /* isSample= */ true,
-                CheckSampler.Omitted.NONE,
+                /* hasSeveralChecks= */ true,
                 storedGroups,
                 history,
                 Suppliers.memoize(() -> history.flatMap(LearnedSchedule::of)),
@@ -250,7 +198,7 @@ final class JobReader {
 
     /** Returns a hash of the inputs to a job's status. Of the trash, it covers only whether the job has entries. */
     long fingerprintOf(String job) {
-        long[] sum = {readWithoutChecks(job, 1, redactor()).fingerprint() + (hasTrash(job) ? 1 : 0)};
+        long[] sum = {readSnapshot(job, 1, redactor()).fingerprint() + (hasTrash(job) ? 1 : 0)};
         forEachRelevantGroup(job, (group, presence, policy) -> sum[0] += JobGroups.fingerprintOf(group, presence));
         return sum[0];
     }
@@ -314,73 +262,8 @@ final class JobReader {
                 : Optional.of(toGroupRuns(group, GroupRuns.Presence.NEVER_STORED));
     }
 
-    /**
-     * Returns a placeholder check for each schedule that names the job but matches no group. The placeholder keeps the
-     * last run time of deleted groups.
-     */
-    private List<Check> createPlaceholderChecks(JobSnapshot snapshot, List<Check> checks) {
-        String job = snapshot.name();
-        List<Rules.Expectation> expectingRules = policies.rules().findExpectations(job);
-        Optional<Job.DeclaredSettings> pingSettings = snapshot.jobWideSettings()
-                .filter(settings -> settings.settings().expectsRuns());
-        if (expectingRules.isEmpty() && pingSettings.isEmpty()) {
-            return List.of();
-        }
-        List<GroupingKey> keys = checks.stream()
-                .filter(Check::exists)
-                .flatMap(check -> check.groups().stream())
-                .map(GroupRuns::key)
-                .toList();
-        long jobLastRunNanos = TimeUnit.SECONDS.toNanos(
-                pushHistoryOf(job).map(PushHistory::lastPushSeconds).orElse(0L));
-        List<Check> placeholders = new ArrayList<>();
-        Map<Integer, Rules.Expectation> unmet = new LinkedHashMap<>();
-        expectingRules.forEach(rule -> unmet.put(rule.ruleIndex(), rule));
-        keys.forEach(key -> policies.rules().removeMatching(unmet.keySet(), key));
-        boolean coversJob = keys.isEmpty() && expectingRules.size() == 1;
-        Map<Integer, Long> lastRunByRule = unmet.isEmpty() || coversJob ? Map.of() : findLastRunsByRule(job, checks);
-        for (Rules.Expectation rule : unmet.values()) {
-            placeholders.add(createPlaceholderCheck(
-                    rule.selector().commonKey(),
-                    policies.policyOf(rule),
-                    Optional.empty(),
-                    coversJob ? jobLastRunNanos : lastRunByRule.getOrDefault(rule.ruleIndex(), 0L)));
-        }
-        if (keys.isEmpty()
-                && checks.stream().allMatch(check -> check.pingSettings().isPresent())) {
-            pingSettings
-                    .map(settings -> createPlaceholderCheck(
-                            settings.key(),
-                            policies.policyOf(settings.key(), settings.settings()),
-                            pingSettings,
-                            jobLastRunNanos))
-                    .filter(check -> check.policy().scheduleOrigin() == Job.Origin.PING)
-                    .ifPresent(placeholders::add);
-        }
-        placeholders.removeIf(check -> !isVisible(check.latestGroup().key()));
-        return placeholders;
-    }
-
-    private Map<Integer, Long> findLastRunsByRule(String job, List<Check> checks) {
-        Map<Integer, Long> lastRuns = new HashMap<>();
-        Stream.concat(findTrashedGroups(job).stream(), checks.stream().flatMap(check -> check.groups().stream()))
-                .forEach(each -> IntStream.of(policies.rules().index().findMatches(each.key()))
-                        .forEach(rule -> lastRuns.merge(rule, each.group().lastRunNanos(), Math::max)));
-        return lastRuns;
-    }
-
     boolean hasTrash(String job) {
         return StateView.hasJob(view.history().trash().byKey(), job);
-    }
-
-    private Check createPlaceholderCheck(
-            GroupingKey key, JobPolicy policy, Optional<Job.DeclaredSettings> pingSettings, long lastRunNanos) {
-        Group group = Placeholders.forExpectedGroup(key, lastRunNanos);
-        return new Check(
-                CheckKey.of(key, policy),
-                policy,
-                pingSettings,
-                List.of(toGroupRuns(group, GroupRuns.Presence.AWAITED)));
     }
 
     /** Returns the groups of a job that are only in the trash. */
@@ -404,11 +287,11 @@ final class JobReader {
 
     /** Returns every grouping key with stored data about a job, or about the check with the given key. */
     List<GroupingKey> findGroupingKeys(String job, Optional<GroupingKey> checkKey) {
-        CheckKeyResolver runLabels = new JobGroups(visitor -> forEachRelevantGroup(job, visitor)).resolver();
+        CheckKeyResolver resolver = readGroups(job).resolver();
         Set<GroupingKey> keys = new TreeSet<>();
         BiConsumer<Group, GroupPolicy> collector = (group, groupPolicy) -> {
             if (checkKey.isEmpty()
-                    || runLabels.resolve(group.key(), groupPolicy).matchesId(checkKey.get(), group.key())) {
+                    || resolver.resolve(group.key(), groupPolicy).matchesId(checkKey.get(), group.key())) {
                 keys.add(group.key());
             }
         };
@@ -427,7 +310,7 @@ final class JobReader {
         return new GroupRuns(group, presence, GroupPolicy.of(group, policies));
     }
 
-    private GroupPolicy policyOfStored(Group group) {
+    GroupPolicy policyOfStored(Group group) {
         Leaf<GroupingKey, Group> leaf =
                 view.byKey().leavesFrom(group.key()).iterator().next();
         return GroupPolicy.of(leaf, policies).get(leaf.ceilingIndex(group.key(), Comparator.naturalOrder()));

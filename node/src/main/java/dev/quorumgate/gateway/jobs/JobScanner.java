@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.jobs.policy.JobPolicy;
+import java.util.Objects;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.policy.JobPolicyFactory;
@@ -21,9 +23,12 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the jobs of a state view, and recognizes most healthy jobs without an evaluation. Not thread-safe. */
+/**
+ * Finds the jobs of a state view, and spares those that cannot have a problem their evaluation, which takes five times
+ * as long. It only rules problems out: a job about which it is in doubt is evaluated. Not thread-safe.
+ */
 final class JobScanner {
-    /** Receives each scanned job. The state is null if {@link JobStateFastPath} cannot determine it. */
+    /** Receives each scanned job. The state is null if the job may have a problem. */
     interface Visitor {
         void visit(String job, Job.@Nullable State state, long lastRunNanos);
     }
@@ -36,6 +41,46 @@ final class JobScanner {
 
     private static final class LeafHealth {
         private volatile @Nullable HealthyUntil latest;
+    }
+
+    /** The groups of the job that is being scanned. Only alike groups without failures leave no doubt. */
+    private final class ScannedJob {
+        private final String name;
+        private GroupPolicy groupPolicy;
+        private boolean isInDoubt;
+        private boolean mayHaveOverdueGroup;
+        private int groupCount;
+        private long lastRunNanos;
+
+        ScannedJob(String name, GroupPolicy firstPolicy) {
+            this.name = name;
+            this.groupPolicy = firstPolicy;
+            this.isInDoubt = !firstPolicy.isFailureFree();
+        }
+
+        void add(Group group, GroupPolicy policy) {
+            isInDoubt = isInDoubt || !Objects.equals(groupPolicy, policy);
+            if (!isInDoubt) {
+                groupPolicy = policy; // adjacent groups share the object, which makes the comparison quick
+                lastRunNanos = Math.max(lastRunNanos, group.lastRunNanos());
+                mayHaveOverdueGroup = mayHaveOverdueGroup
+                        || (policy.checkKeyHash() == 0 && prefilter.mayBeOverdue(group, policy.jobPolicy()));
+                isInDoubt = ++groupCount > 1 && mayHaveOverdueGroup;
+            }
+        }
+
+        Job.@Nullable State findHealthyState() {
+            JobPolicy policy = groupPolicy.jobPolicy();
+            int ruleIndex = policy.scheduleKey().ruleNumber().orElse(0) - 1;
+            if (isInDoubt || lastRunNanos == 0 || !policies.rules().isExpectedOnlyBy(name, ruleIndex)) {
+                return null;
+            }
+            Optional<DueTime> learned = policy.usesLearnedInterval() ? learnedDueLookup.apply(name) : Optional.empty();
+            boolean mayBeOverdue = learned.isPresent()
+                    ? Deadline.of(learned.get(), policy.grace(), List.of()).isOverdue(now)
+                    : prefilter.mayBeOverdue(lastRunNanos, policy);
+            return mayBeOverdue ? null : JobEvaluation.stateWithoutProblem(policy, lastRunNanos, learned);
+        }
     }
 
     private final StateView view;
@@ -58,44 +103,42 @@ final class JobScanner {
      * @param onlyProblems true if jobs that are neither failing nor overdue may be skipped, as in a scrape
      */
     void scanJobs(boolean onlyProblems, Visitor visitor) {
-        Map<String, Boolean> slowPathJobs = findJobsNeedingFullRead();
+        Map<String, Boolean> doubtfulJobs = findJobsNeedingFullRead();
         Set<String> unvisited = new HashSet<>(policies.rules().expectedJobs());
         unvisited.addAll(onlyProblems ? findJobsOverdueByHistory() : List.of());
-        JobStateFastPath fastPath = null;
+        ScannedJob scanned = null;
         String lastSkippedJob = "";
         for (Leaf<GroupingKey, Group> leaf : view.byKey()) {
             // Keys are sorted by job first.
             String lastJob = leaf.key(leaf.size() - 1).job();
             if (onlyProblems && isHealthy(leaf)) {
                 lastSkippedJob = lastJob;
-                if (fastPath != null && fastPath.job().equals(leaf.key(0).job())) {
-                    slowPathJobs.put(fastPath.job(), true);
+                if (scanned != null && scanned.name.equals(leaf.key(0).job())) {
+                    doubtfulJobs.put(scanned.name, true);
                 }
                 continue;
             }
-            boolean isSameJob = fastPath != null && fastPath.job().equals(lastJob);
-            if (isSameJob && fastPath != null && !fastPath.isEligible()) {
+            boolean isSameJob = scanned != null && scanned.name.equals(lastJob);
+            if (isSameJob && scanned != null && scanned.isInDoubt) {
                 continue;
             }
             List<GroupPolicy> groupPolicies = GroupPolicy.of(leaf, policies);
             for (int i = 0; i < leaf.size(); i++) {
-                if (fastPath == null
-                        || !(isSameJob || fastPath.job().equals(leaf.key(i).job()))) {
-                    visitScannedJob(fastPath, slowPathJobs, visitor);
-                    fastPath = new JobStateFastPath(leaf.key(i).job(), groupPolicies.get(i), prefilter);
-                    unvisited.remove(fastPath.job());
-                    if (fastPath.job().equals(lastSkippedJob)) {
-                        slowPathJobs.put(lastSkippedJob, true);
+                if (scanned == null
+                        || !(isSameJob || scanned.name.equals(leaf.key(i).job()))) {
+                    visitScannedJob(scanned, doubtfulJobs, visitor);
+                    scanned = new ScannedJob(leaf.key(i).job(), groupPolicies.get(i));
+                    unvisited.remove(scanned.name);
+                    if (scanned.name.equals(lastSkippedJob)) {
+                        doubtfulJobs.put(lastSkippedJob, true);
                     }
                 }
-                if (fastPath.isEligible()) {
-                    fastPath.addGroup(leaf.value(i), groupPolicies.get(i));
-                }
+                scanned.add(leaf.value(i), groupPolicies.get(i));
             }
         }
-        visitScannedJob(fastPath, slowPathJobs, visitor);
-        slowPathJobs.entrySet().removeIf(job -> !job.getValue() && !StateView.hasJob(view.byKey(), job.getKey()));
-        unvisited.addAll(slowPathJobs.keySet());
+        visitScannedJob(scanned, doubtfulJobs, visitor);
+        doubtfulJobs.entrySet().removeIf(job -> !job.getValue() && !StateView.hasJob(view.byKey(), job.getKey()));
+        unvisited.addAll(doubtfulJobs.keySet());
         unvisited.forEach(job -> visitor.visit(job, null, 0));
     }
 
@@ -120,15 +163,15 @@ final class JobScanner {
     }
 
     private void visitScannedJob(
-            @Nullable JobStateFastPath fastPath, Map<String, Boolean> slowPathJobs, Visitor visitor) {
-        if (fastPath != null) {
-            String job = fastPath.job();
+            @Nullable ScannedJob scanned, Map<String, Boolean> doubtfulJobs, Visitor visitor) {
+        if (scanned != null) {
+            String job = scanned.name;
             visitor.visit(
                     job,
-                    slowPathJobs.remove(job) == null
-                            ? fastPath.tryEvaluate(policies.rules(), learnedDueLookup, now)
+                    doubtfulJobs.remove(job) == null
+                            ? scanned.findHealthyState()
                             : null,
-                    fastPath.lastRunNanos());
+                    scanned.lastRunNanos);
         }
     }
 

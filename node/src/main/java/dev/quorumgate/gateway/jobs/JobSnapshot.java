@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.jobs;
 
+import java.time.Duration;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.policy.CheckKey;
 import dev.quorumgate.gateway.jobs.policy.JobPolicyFactory;
@@ -15,10 +16,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The stored data from which a job's state is evaluated.
+ * The stored data of a whole job, on which the evaluation of its checks depends.
  *
- * @param checks the job's checks; for a large job, only those that {@link CheckSampler} selects
- * @param isSample true if the job may have further checks
  * @param learnedSchedule the schedule learned from the push history; lazy, because it is slow to compute and many jobs
  *     do not need it
  * @param learnedDueTime when the next run is due according to the learned schedule
@@ -26,9 +25,7 @@ import java.util.function.Supplier;
  */
 record JobSnapshot(
         String name,
-        List<Check> checks,
-        boolean isSample,
-        CheckSampler.Omitted omitted,
+        boolean hasSeveralChecks,
         int storedGroups,
         Optional<PushHistory> history,
         Supplier<Optional<Schedule>> learnedSchedule,
@@ -36,13 +33,20 @@ record JobSnapshot(
         JobRunCounters runCounters,
         JobPolicyFactory policies,
         Redactor redactor) {
+    /** While a job's interval is unknown, reports within this duration count as one run. */
+    private static final Duration DEFAULT_RUN_WINDOW = Duration.ofHours(1);
 
     Rules rules() {
         return policies.rules();
     }
 
-    boolean hasSeveralChecks() {
-        return isSample || checks.size() > 1;
+    /** Returns the {@linkplain CheckRuns#runWindowNanos run window} of the checks without a declared schedule. */
+    long learnedRunWindowNanos() {
+        return learnedSchedule
+                .get()
+                .map(learned -> learned.interval().dividedBy(2))
+                .orElse(DEFAULT_RUN_WINDOW)
+                .toNanos();
     }
 
     /** Returns the job-wide ping settings stored by log format 8, if any. */
@@ -57,50 +61,21 @@ record JobSnapshot(
         return Check.of(key, groups, jobWideSettings(), policies);
     }
 
-    JobSnapshot withAllChecks(List<Check> all) {
-        return with(all, false, CheckSampler.Omitted.NONE);
+    JobSnapshot withSeveralChecks(boolean hasSeveral) {
+        return with(hasSeveral, learnedSchedule);
     }
 
-    JobSnapshot withSample(List<Check> sample, CheckSampler.Omitted rest) {
-        return with(sample, true, rest);
+    /** Returns a copy that reports when a check's evaluation depends on more than {@link #fingerprintForChecks}. */
+    JobSnapshot watchHistory(Runnable onUse) {
+        return with(hasSeveralChecks, () -> {
+            onUse.run();
+            return learnedSchedule.get();
+        });
     }
 
-    private JobSnapshot with(List<Check> newChecks, boolean newIsSample, CheckSampler.Omitted newOmitted) {
+    private JobSnapshot with(boolean hasSeveral, Supplier<Optional<Schedule>> schedule) {
         return new JobSnapshot(
-                name,
-                newChecks,
-                newIsSample,
-                newOmitted,
-                storedGroups,
-                history,
-                learnedSchedule,
-                learnedDueTime,
-                runCounters,
-                policies,
-                redactor);
-    }
-
-    /**
-     * Returns a snapshot with one of several checks, and no learned deadline.
-     *
-     * @param onHistoryUse called if an evaluation depends on more than the check and {@link #fingerprintForChecks}
-     */
-    JobSnapshot isolate(Check check, Runnable onHistoryUse) {
-        return new JobSnapshot(
-                name,
-                List.of(check),
-                /* isSample= */ true,
-                CheckSampler.Omitted.NONE,
-                storedGroups,
-                history,
-                () -> {
-                    onHistoryUse.run();
-                    return learnedSchedule.get();
-                },
-                Optional.empty(),
-                runCounters,
-                policies,
-                redactor);
+                name, hasSeveral, storedGroups, history, schedule, learnedDueTime, runCounters, policies, redactor);
     }
 
     /** Returns a hash of the job's data that affects each of several checks. Unlike the history, it rarely changes. */

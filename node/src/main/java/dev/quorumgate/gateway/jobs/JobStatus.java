@@ -46,22 +46,21 @@ record JobStatus(
                 .filter(clock::isOverdue)
                 .map(DueTime::overdueAt);
         List<JobAlert> alerts = exists ? JobAlert.of(evaluation) : List.of();
-        List<GroupingKey> failingGroups =
-                new ArrayList<>(evaluation.snapshot().omitted().failingGroups());
-        evaluation.checks().forEach(check -> failingGroups.addAll(check.findFailingGroups()));
         // A placeholder takes its last run from the trash.
-        boolean hasPlaceholder = evaluation.snapshot().checks().stream()
-                .anyMatch(check -> check.latestGroup().presence() == GroupRuns.Presence.AWAITED);
+        boolean hasPlaceholder = hasTrash && evaluation.summaries().stream().anyMatch(CheckSummary::isPlaceholder);
+        Optional<FailureCause> failure = evaluation.latestFailure();
         return new JobStatus(
-                hasPlaceholder && hasTrash ? 0 : fingerprint,
+                hasPlaceholder ? 0 : fingerprint,
                 clock.validFromNanos(),
                 clock.validUntilNanos(),
                 state,
                 evaluation.lastRunNanos(canSeeAllGroups),
-                evaluation.latestFailure(),
+                failure,
                 overdueAt,
                 alerts,
-                List.copyOf(failingGroups));
+                evaluation.troubled().stream()
+                        .flatMap(check -> check.trouble().failingGroups().stream())
+                        .toList());
     }
 
     @Override

@@ -1,5 +1,8 @@
 package dev.quorumgate.gateway.jobs;
 
+import java.util.Collection;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.runs.PushHistory;
@@ -13,52 +16,73 @@ import java.util.concurrent.TimeUnit;
  * seconds.
  */
 final class MissedRuns {
-    private record MissedPeriod(GroupingKey check, long from, long until) {}
+    private record SkippedPeriod(GroupingKey check, long from, long until) {}
+
+    private record OverdueCheck(CheckSummary check, long from) {}
 
     private MissedRuns() {}
 
-    static List<PastRun> markMissed(List<PastRun> runs, JobEvaluation evaluation) {
-        List<MissedPeriod> periods = new ArrayList<>();
-        evaluation.expectedRuns().stream()
+    /**
+     * Marks the runs that an overdue check lacks, or that a check has skipped.
+     *
+     * @param shown the checks whose earlier gaps to consider
+     */
+    static List<PastRun> markMissed(List<PastRun> runs, JobEvaluation evaluation, Collection<CheckRuns> shown) {
+        List<OverdueCheck> overdue = findOverdueChecks(evaluation);
+        List<SkippedPeriod> skipped = new ArrayList<>();
+        shown.forEach(check -> evaluation
+                .expectedRunOf(check)
                 .filter(ExpectedRun::isPerCheck)
-                .forEach(each -> addMissedPeriods(each, periods));
-        int checkCount = evaluation.expectedCheckCount();
+                .ifPresent(expected -> addSkippedPeriods(check, expected, skipped)));
         return runs.stream()
                 .map(run -> {
                     long time = run.time().getEpochSecond();
-                    List<MissedPeriod> matching = periods.stream()
+                    Supplier<Stream<OverdueCheck>> lacking = () -> overdue.stream().filter(each -> time >= each.from);
+                    List<GroupingKey> skipping = skipped.stream()
                             .filter(each -> time >= each.from && time < each.until)
+                            .map(SkippedPeriod::check)
                             .toList();
-                    long omitted = evaluation.snapshot().omitted().missedFromSeconds().stream()
-                            .filter(from -> time >= from)
-                            .count();
-                    return matching.isEmpty() || run.result() != PastRun.Result.OK
+                    long count = run.result() == PastRun.Result.OK ? lacking.get().count() + skipping.size() : 0;
+                    return count == 0
                             ? run
                             : PastRun.missed(
                                     run.time(),
-                                    (matching.size() + omitted) + " of " + checkCount + " groups did not run",
-                                    Optional.of(matching.get(0).check));
+                                    count + " of " + evaluation.expectedCheckCount() + " groups did not run",
+                                    lacking.get()
+                                            .findFirst()
+                                            .map(each -> evaluation.keyOf(each.check))
+                                            .or(() -> skipping.stream().findFirst()));
                 })
                 .toList();
     }
 
+    private static List<OverdueCheck> findOverdueChecks(JobEvaluation evaluation) {
+        List<OverdueCheck> overdue = new ArrayList<>();
+        for (CheckSummary check : evaluation.troubled()) {
+            long from = evaluation
+                    .learnedRunOf(check)
+                    .filter(ExpectedRun::isPerCheck)
+                    .map(run -> missedFromSeconds(run, evaluation.snapshot().learnedRunWindowNanos()))
+                    .orElse(check.trouble().missedFromSeconds());
+            if (from != 0) {
+                overdue.add(new OverdueCheck(check, from));
+            }
+        }
+        return overdue;
+    }
+
     /** Returns the time from which the job's runs lack an overdue check. */
-    static long missedFromSeconds(ExpectedRun overdue) {
-        return overdue.due().expected()
-                - TimeUnit.NANOSECONDS.toSeconds(overdue.latestCheck().runWindowNanos());
+    static long missedFromSeconds(ExpectedRun overdue, long runWindowNanos) {
+        return overdue.due().expected() - TimeUnit.NANOSECONDS.toSeconds(runWindowNanos);
     }
 
     static boolean mayHaveSkippedRun(CheckRuns check) {
         return check.longestGapSeconds() >= 3 * TimeUnit.NANOSECONDS.toSeconds(check.runWindowNanos());
     }
 
-    private static void addMissedPeriods(ExpectedRun expected, List<MissedPeriod> periods) {
-        CheckRuns check = expected.latestCheck();
+    private static void addSkippedPeriods(CheckRuns check, ExpectedRun expected, List<SkippedPeriod> periods) {
         GroupingKey key = check.check().key().labels();
         long runWindow = TimeUnit.NANOSECONDS.toSeconds(check.runWindowNanos());
-        if (check.clock().isOverdue(expected.due())) {
-            periods.add(new MissedPeriod(key, missedFromSeconds(expected), Long.MAX_VALUE));
-        }
         if (check.check().groups().size() > RunTimeline.LENGTH && !mayHaveSkippedRun(check)) {
             return;
         }
@@ -67,7 +91,7 @@ final class MissedRuns {
             if (gap.seconds() > 3 * runWindow) {
                 expected.schedule()
                         .get()
-                        .ifPresent(schedule -> periods.add(new MissedPeriod(
+                        .ifPresent(schedule -> periods.add(new SkippedPeriod(
                                 key, schedule.nextDueTime(gap.start()).expected() - runWindow, gap.end() - runWindow)));
             }
         }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeNanos when the run ended, or when it started if it never finished
  * @param host the host name sent by the client; may be empty
  * @param failure why the run failed, or null if it succeeded
- * @param affectsState false for a failure that appears only in the timeline, for example because its rule has changed
+ * @param affectsState false for a result that appears only in the timeline, for example because its rule has changed
  */
 record RunResult(
         Source source,
@@ -57,6 +57,10 @@ record RunResult(
         return failure == null
                 ? this
                 : new RunResult(source, key, startNanos, timeNanos, host, failure.redact(redactor), affectsState);
+    }
+
+    RunResult withoutEffect() {
+        return new RunResult(source, key, startNanos, timeNanos, host, failure, /* affectsState= */ false);
     }
 
     long startOrEndNanos() {

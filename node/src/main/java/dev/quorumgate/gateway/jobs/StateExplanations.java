@@ -18,23 +18,18 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Explains to users why a check is in its state, what will clear the state, and which settings may help. The messages
+ * Explains to users why a check is in its state, and what will clear the state. The messages
  * contain no timestamps, because the web UI shows those in local time.
  */
 record StateExplanations(JobEvaluation evaluation) {
-    private static final int COMPARED_MAX = 20;
-
-    /** The time span after which a run history is known to include a weekend. */
-    private static final Duration WEEK_OF_RUNS = Duration.ofDays(6).minusHours(2);
-
     String explainState(CheckRuns check) {
         Optional<ExpectedRun> expectation = evaluation.expectedRunOf(check);
         return switch (evaluation.stateOf(check)) {
-            case FAILING -> explainFailure(evaluation.failureOf(check).orElseThrow());
+            case FAILING -> explainFailure(check.failure().orElseThrow());
             case OVERDUE ->
                 "A run was missed according to "
-                        + describeSchedule(expectation.orElseThrow().latestCheck()) + ". The check is overdue until "
-                        + (expectation.orElseThrow().checks().size() > 1
+                        + describeSchedule(check) + ". The check is overdue until "
+                        + (evaluation.isShared(expectation.orElseThrow())
                                 ? "any check with that schedule runs."
                                 : "it runs or is retired.");
             case NEW ->
@@ -86,72 +81,5 @@ record StateExplanations(JobEvaluation evaluation) {
                 .ruleNumber()
                 .map(number -> "the schedule of rule " + number)
                 .orElse(check.policy().usesLearnedInterval() ? "the learned interval" : "the schedule set by a ping");
-    }
-
-    List<Job.Advice> suggestSettings(CheckRuns check) {
-        List<Job.Advice> advice = new ArrayList<>();
-        if (evaluation.stateOf(check).rank() < Job.State.OK.rank()) {
-            suggestRunLabels(check).ifPresent(advice::add);
-        }
-        evaluation
-                .expectedRunOf(check)
-                .filter(any -> check.policy().usesLearnedInterval())
-                .flatMap(expected -> expected.schedule().get())
-                .filter(Schedule::isRegular)
-                .flatMap(learned -> evaluation
-                        .snapshot()
-                        .history()
-                        .flatMap(history -> suggestSchedule(check, history, learned.interval())))
-                .ifPresent(advice::add);
-        return advice;
-    }
-
-    /**
-     * Suggests an {@code expected_every} setting based on the learned interval. The suggested rule must match no other
-     * check, which may have another interval.
-     */
-    private Optional<Job.Advice> suggestSchedule(CheckRuns check, PushHistory history, Duration learned) {
-        boolean isOneOfSeveral = evaluation.checks().size() > 1;
-        Schedule suggested = IntervalSchedule.fromLongestGap(history, learned);
-        long age = isOneOfSeveral
-                ? check.historySpan().toSeconds()
-                : history.lastPushSeconds() - history.firstPushSeconds();
-        long last = TimeUnit.NANOSECONDS.toSeconds(
-                isOneOfSeveral ? check.lastRunNanos() : evaluation.lastRunNanos(/* canSeeAllGroups= */ true));
-        if ((isOneOfSeveral && check.hasRunOnce())
-                || (learned.toHours() >= 6 && age < WEEK_OF_RUNS.toSeconds())
-                || check.longestGapSeconds() > suggested.nextDueTime(0).overdue() // an agent in a pool
-                || evaluation.clock().isOverdue(suggested.nextDueTime(last))
-                        != (evaluation.stateOf(check) == Job.State.OVERDUE)) {
-            return Optional.empty();
-        }
-        String interval = Quantities.formatShortDuration(suggested.interval());
-        List<Label> match = new ArrayList<>(check.check().key().labels().labels());
-        match.removeIf(label -> !isOneOfSeveral && !label.name().equals(GroupingKey.JOB));
-        evaluation.checks().stream()
-                .limit(isOneOfSeveral ? COMPARED_MAX : 0)
-                .flatMap(other -> other.check().key().labels().labelNames().stream())
-                .distinct()
-                .filter(name -> !check.check().latestGroup().key().hasLabel(name))
-                .limit(GroupSelector.MATCHERS_MAX / 2)
-                .forEach(name -> match.add(new Label(name, "")));
-        return Optional.of(new Job.Advice(
-                "No schedule is set, so a missed run raises only an alert with the severity info. For a normal alert, set the longest time between two runs, including nights and weekends.",
-                "expected_every=" + interval,
-                RuleYamlWriter.formatRule(match, "expected_every: " + interval)));
-    }
-
-    private Optional<Job.Advice> suggestRunLabels(CheckRuns check) {
-        List<String> names = evaluation.changingLabels().findFor(check);
-        List<Label> match = CheckKey.withoutLabels(check.check().key().labels(), names)
-                .labels()
-                .labels();
-        return names.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Job.Advice(
-                        "This job has since run with another " + String.join(" and ", names)
-                                + ". If that run did the same work, for example on a replacement host or in an agent pool, set run_labels to merge these checks into one.",
-                        "run_labels=" + String.join(",", names),
-                        RuleYamlWriter.formatRule(match, "run_labels: " + names)));
     }
 }

@@ -174,7 +174,7 @@ public final class JobsV2 {
                 .ifPresentOrElse(description -> writePingSettings(json, description, timestamps), json::writeNull);
         json.writeName("advice").writeStartArray();
         check.advice()
-                .forEach(advice -> json.writeStartObject()
+                .ifPresent(advice -> json.writeStartObject()
                         .writeStringProperty("text", advice.message())
                         .writeStringProperty("parameter", advice.parameter())
                         .writeStringProperty("rule", advice.rule())

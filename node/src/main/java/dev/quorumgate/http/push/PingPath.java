@@ -1,5 +1,6 @@
 package dev.quorumgate.http.push;
 
+import dev.quorumgate.gateway.checks.ResultWords;
 import com.google.common.hash.Hashing;
 import dev.quorumgate.gateway.request.PingKeys;
 import dev.quorumgate.gateway.request.RefusalReason;
@@ -23,12 +24,6 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
 
     private static final Pattern UUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}");
     private static final int PROJECT_LENGTH = 16;
-
-    /** Matches label values that are more likely a suffix, after a segment too many or too few. */
-    private static final Pattern MISPLACED_SUFFIX = Pattern.compile("(?i:start|fail|failed|failure)|KILL|TERM");
-
-    /** Matches a host name such as {@code db1} in the place of a label name. */
-    private static final Pattern HOST_NAME = Pattern.compile("[^@]*\\d");
 
     /**
      * Parses a path below {@link #BASE}.
@@ -105,8 +100,8 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
             return result;
         }
         // runitor always ends its path with the result.
-        boolean precedesResult = HOST_NAME.matcher(name).matches() || userAgent.startsWith("runitor");
-        return MISPLACED_SUFFIX.matcher(value.strip()).matches() || (precedesResult && PingResult.looksLikeFailure(value))
+        boolean precedesResult = (ResultWords.mayBeHostName(name) && !name.contains("@")) || userAgent.startsWith("runitor");
+        return ResultWords.isMisplacedSuffix(value) || (precedesResult && PingResult.looksLikeFailure(value))
                 ? Optional.of(PingResult.misplaced(text))
                 : Optional.empty();
     }

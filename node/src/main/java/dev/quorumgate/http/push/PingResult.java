@@ -1,5 +1,6 @@
 package dev.quorumgate.http.push;
 
+import dev.quorumgate.gateway.checks.ResultWords;
 import java.util.HashMap;
 import java.util.Map;
 import dev.quorumgate.common.text.Utf16;
@@ -12,23 +13,14 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * The event that a ping reports: a start, a log message, a failure or an exit code. It is parsed from a word, a number or
- * a Unix signal name. A word means the same in a suffix, a query and a form.
+ * The event that a ping reports: a start, a log message, a failure or an exit code. It is parsed from one of the
+ * {@link ResultWords}, a number or a Unix signal name.
  *
  * @param reason why an unreadable result counts as a failure, and how to write it; empty for any other result
  */
 record PingResult(Command.Signal signal, int exitCode, String reason) {
     static final PingResult SUCCESS = new PingResult(Command.Signal.EXIT, 0);
     static final PingResult START = new PingResult(Command.Signal.START, 0);
-
-    private static final PingResult FAILURE = new PingResult(Command.Signal.FAIL, 0);
-    private static final PingResult LOG = new PingResult(Command.Signal.LOG, 0);
-
-    private static final Map<String, PingResult> WORDS = byWord(Map.of(
-            START, "start started run running in_progress",
-            LOG, "log",
-            FAILURE, "fail failed failure false down error timeout timedout cancelled canceled",
-            SUCCESS, "success successful succeeded true up ok pass passed complete completed done finish finished"));
 
     /** The words that Healthchecks clients append to a URL. */
     private static final Set<String> HEALTHCHECKS_WORDS = Set.of("start", "log", "fail");
@@ -37,10 +29,6 @@ record PingResult(Command.Signal signal, int exitCode, String reason) {
     private static final int QUOTE_LENGTH_MAX = 120;
 
     static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,10}");
-
-    /** Matches the non-zero exit codes of Unix, and the error codes of Windows. Other numbers are more likely IDs. */
-    private static final Pattern LIKELY_EXIT_CODE =
-            Pattern.compile("[1-9]\\d?|1\\d\\d|2[0-4]\\d|25[0-5]|-\\d+|[2-4]\\d{9}");
 
     /** The Linux signal names in numeric order, starting at 1. systemd passes these names in {@code EXIT_STATUS}. */
     private static final List<String> SIGNAL_NAMES = List.of(
@@ -51,12 +39,6 @@ record PingResult(Command.Signal signal, int exitCode, String reason) {
 
     private PingResult(Command.Signal signal, int exitCode) {
         this(signal, exitCode, "");
-    }
-
-    private static Map<String, PingResult> byWord(Map<PingResult, String> wordsByResult) {
-        Map<String, PingResult> results = new HashMap<>();
-        wordsByResult.forEach((result, words) -> List.of(words.split(" ", -1)).forEach(word -> results.put(word, result)));
-        return Map.copyOf(results);
     }
 
     private static PingResult failure(String reason) {
@@ -80,7 +62,7 @@ record PingResult(Command.Signal signal, int exitCode, String reason) {
     }
 
     static Optional<PingResult> parseWord(String text) {
-        return Optional.ofNullable(WORDS.get(text.toLowerCase(Locale.ROOT)));
+        return ResultWords.parse(text).map(signal -> new PingResult(signal, 0));
     }
 
     static Optional<PingResult> parseSuffix(String rawText) {
@@ -92,7 +74,7 @@ record PingResult(Command.Signal signal, int exitCode, String reason) {
     static boolean looksLikeFailure(String text) {
         return parseSuffix(text).filter(PingResult::isFailure).isPresent()
                 && (!NUMBER.matcher(text.strip()).matches()
-                        || LIKELY_EXIT_CODE.matcher(text.strip()).matches());
+                        || ResultWords.isLikelyExitCode(text));
     }
 
     /** Parses only the suffixes that Healthchecks clients append, for places where other words are likely data. */

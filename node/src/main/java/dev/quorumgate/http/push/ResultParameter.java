@@ -1,5 +1,6 @@
 package dev.quorumgate.http.push;
 
+import dev.quorumgate.gateway.checks.ResultWords;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -9,7 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * The parameters that carry a result in Uptime Kuma, Sentry, Cronitor or Dead Man's Snitch, or that users are likely to
- * try. All take the words of {@link PingResult}. They differ only in what a number means.
+ * try. All take the {@link ResultWords}. They differ only in what a number means.
  */
 enum ResultParameter {
     EXIT_CODE("rc", "exit", "exitcode", "exitstatus", "returncode"),

@@ -121,7 +121,7 @@ class AdviceTest {
     }
 
     private List<Job.Advice> advice() {
-        return job().checks().stream().flatMap(check -> check.advice().stream()).toList();
+        return job().checks().stream().flatMap(check -> check.advice().stream()).distinct().toList();
     }
 
     private Instant now() {

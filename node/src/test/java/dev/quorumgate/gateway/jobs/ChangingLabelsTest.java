@@ -78,7 +78,7 @@ class ChangingLabelsTest {
     @Test
     void oldRunsHideNeitherStoppedHostNorOtherTeam() throws IOException {
         server.applyRules(RULE.formatted(""));
-        pushRunsWithRandomIds("/team/x", CheckSampler.OVERDUE_MAX + 200, 10);
+        pushRunsWithRandomIds("/team/x", 1200, 10);
         scene.backdate("9H").put("/metrics/job/a/instance/db", "m 1\n");
         scene.backdate("8H").put("/metrics/job/a/instance/db", "m 1\n");
         scene.backdate("7H").put("/metrics/job/a/team/y", "m 1\n");
@@ -93,7 +93,7 @@ class ChangingLabelsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         instance/3f9a0c17be21 ....X___; instance/c04d9e6b1a77 _____...       | instance
-        instance/a-SLOT-x7k2p ........; instance/a-manual-b4n8q ___X____     | instance
+        instance/a-SLOT-x7k2p ........; instance/laptop ___X____             | instance
         ds/2026-03-1HOUR .....X..                                            | ds
         agent/x/build/HOUR ._._X___; agent/y/build/HOUR _._._...             | agent, build
         instance/db-1 ....____; instance/db-2 ........                       |

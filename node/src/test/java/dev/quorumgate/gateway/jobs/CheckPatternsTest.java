@@ -48,7 +48,7 @@ class CheckPatternsTest {
             a namespace is silent    | ns/a/pod/etl-SLOT-POD ........__; ns/b/pod/etl-SLOT-POD ..........           | overdue | 1 | .__
             a CronJob has healed     | instance/etl-SLOT-POD/node/nNIGHT .......XX.                                 | ok      | 0 | .
             a CronJob retries        | instance/etl-SLOT-POD ......RRRR                                             | ok      | 0 | X.
-            a start by hand failed   | instance/etl-SLOT-POD ..........; instance/etl-manual-POD _______X__         | failing | 2 | X__
+            a start by hand failed   | instance/etl-SLOT-POD ..........; instance/etl-manual-POD _______X__         | ok      | 0 | X..
             all pods die             | instance/etl-SLOT-POD .......DDD                                             | failing | 1 | X
             a shard fails            | pod/etl-SLOT-0-POD .........X; pod/etl-SLOT-1-POD ..........                 | failing | 1 | ...X
             a CronJob is suspended   | instance/etl-SLOT-POD .......___                                             | overdue | 1 | .___

@@ -86,8 +86,8 @@ class ChecksTest {
                 .singleElement()
                 .asString()
                 .contains("pushed_instance=\"x\"", "severity=\"info\"", "schedule_origin=\"learned\"");
-        List<Job.Advice> advice = job().checks().get(0).advice();
-        assertThat(advice).extracting(Job.Advice::parameter).containsExactly("expected_every=1h");
+        List<Job.Advice> advice = job().checks().get(0).advice().stream().toList();
+        assertThat(advice).extracting(Job.Advice::parameter).containsExactly("");
 
         server.applyRules("rules:\n" + advice.get(0).rule());
         assertThat(alerts()).singleElement().asString().doesNotContain("learned");
@@ -375,7 +375,7 @@ class ChecksTest {
                 ping(hours + "H", "/pod/" + name + "-" + (29_000_900 - 60 * hours) + "-x7k2p");
             }
         }
-        List<Job.Advice> advice = job().checks().get(0).advice();
+        List<Job.Advice> advice = job().checks().get(0).advice().stream().toList();
 
         server.applyRules("rules:\n" + advice.get(advice.size() - 1).rule());
 

@@ -40,10 +40,10 @@ class GroupingContractTest {
         List<Object> states = new ArrayList<>();
         new RandomHistory(seed, VALUE_FORMATS.get(valueFormat), VALUE_FORMATS.get(valueFormat), setsRunLabels)
                 .simulate(10, evaluator -> {
-                    JobEvaluation evaluation = evaluator.evaluate(RandomHistory.JOB, 1, Set.of());
-                    states.add(evaluation.checks().stream()
+                    JobEvaluation evaluation = evaluator.evaluate(RandomHistory.JOB, /* hasDetails= */ true);
+                    states.add(evaluation.summaries().stream()
                             .map(check ->
-                                    check.check().latestGroup().lastActivityNanos() + " " + evaluation.stateOf(check))
+                                    check.lastActivityNanos() + " " + evaluation.stateOf(check))
                             .sorted()
                             .toList());
                     states.add(JobProblems.of(evaluator).alerts().stream()

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Verifies that requests share evaluations, and that neither the cache nor the sample of checks changes a result. */
+/** Verifies that requests share evaluations, and that the cache changes no result. */
 class JobCacheTest {
     private static final String JOB = RandomFleet.JOB;
     private static final Map<String, List<String>> DAILY =
@@ -50,14 +50,14 @@ class JobCacheTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 6})
-    void cachedSampleAgreesWithAllChecks(int seed) {
+    void cacheAgreesWithAllChecks(int seed) {
         compareWithAllChecks(seed, 3);
     }
 
     @Tag("slow")
     @ParameterizedTest
     @MethodSource("seeds")
-    void cachedSampleAgreesWithAllChecksOnceIntervalIsLearned(int seed) {
+    void cacheAgreesWithAllChecksOnceIntervalIsLearned(int seed) {
         compareWithAllChecks(seed, 9);
     }
 
@@ -76,13 +76,12 @@ class JobCacheTest {
                 assertThat(JobProblems.of(evaluator(view, now, each))).isEqualTo(problems);
             }
             assertThat(evaluator(view, now, cache).findJob(JOB).orElseThrow()).hasToString(job.toString());
-            JobEvaluation full = uncached.evaluate(JOB, 0, EnumSet.allOf(GroupRuns.Presence.class));
-            assertThat(full.snapshot().omitted()).isEqualTo(CheckSampler.Omitted.NONE);
+            JobEvaluation full = evaluateAllGroups(uncached, JOB);
             assertThat(problems.alerts().stream().map(JobCacheTest::essenceOf))
                     .containsExactlyInAnyOrderElementsOf(JobAlert.of(full).stream()
                             .map(alert -> essenceOf(alert.at(now)))
                             .toList());
-            Job expected = new JobDescriber(full, List.of(), true, any -> true).describeJob((position, key) -> false);
+            Job expected = new JobDescriber(full, List.of(), true, any -> true).describeJob(1, (position, key) -> false);
             assertThat(essenceOf(job)).isEqualTo(essenceOf(expected));
             assertThat(essenceOf(uncached.summarize(JOB))).isEqualTo(essenceOf(expected));
             if (now.getEpochSecond() % 4 == 0) {
@@ -91,12 +90,19 @@ class JobCacheTest {
         });
     }
 
+    /** Evaluates every check in full, with all its groups. */
+    static JobEvaluation evaluateAllGroups(JobEvaluator evaluator, String job) {
+        JobChecks checks = evaluator.reader().read(job, /* hasDetails= */ false);
+        return new JobEvaluation(checks, checks.summarizeUncached(EnumSet.allOf(GroupRuns.Presence.class)));
+    }
+
     private static void assertGroupsAgree(JobEvaluator evaluator, JobEvaluation full) {
         Map<GroupingKey, Instant> missed = new HashMap<>();
-        full.missedRuns().stream()
-                .filter(ExpectedRun::isPerCheck)
-                .forEach(run -> missed.put(
-                        run.latestCheck().check().latestGroup().key(), run.due().expectedAt()));
+        full.missedChecks()
+                .map(full::open)
+                .forEach(check -> missed.put(
+                        check.check().latestGroup().key(),
+                        full.expectedRunOf(check).orElseThrow().due().expectedAt()));
         Set<GroupingKey> failing = evaluator.findFailingGroupKeys();
         evaluator.view().byKey().forEachEntry((key, group) -> {
             if (key.hash64() % 16 == 0) {
@@ -273,8 +279,8 @@ class JobCacheTest {
     }
 
     private List<CheckSummary> cachedSummaries() {
-        return cache.find(evaluator().reader().cacheKeyOf(CheckSummary.Table.class, JOB))
-                .orElse(CheckSummary.Table.EMPTY)
+        return cache.find(evaluator().reader().cacheKeyOf(JobChecks.Table.class, JOB))
+                .orElse(JobChecks.Table.EMPTY)
                 .summaries();
     }
 

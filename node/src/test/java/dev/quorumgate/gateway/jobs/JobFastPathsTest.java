@@ -59,10 +59,10 @@ class JobFastPathsTest {
                     new JobEvaluator(replica.view(), Permissions.ALL, now().plusSeconds(random.nextInt(9000)));
             evaluator.scanJobs(
                     /* onlyProblems= */ false, (job, state, lastRunNanos) -> {
-                        seenStates.add(evaluator.evaluate(job, 0, Set.of()).state());
+                        seenStates.add(evaluator.evaluate(job, /* hasDetails= */ false).state());
                         assertThat(state)
                                 .as(job)
-                                .isIn(null, evaluator.evaluate(job, 0, Set.of()).state());
+                                .isIn(null, evaluator.evaluate(job, /* hasDetails= */ false).state());
                     });
             replica.advanceTime(Duration.ofHours(1));
         }
@@ -84,7 +84,7 @@ class JobFastPathsTest {
 
     /** Compares the job list and the scrape with an evaluation that uses no fast path, prefilter or sampling. */
     private static void assertAgreesWithAllGroups(JobEvaluator evaluator, String description) {
-        JobEvaluation full = evaluator.evaluate("etl", 0, EnumSet.allOf(GroupRuns.Presence.class));
+        JobEvaluation full = JobCacheTest.evaluateAllGroups(evaluator, "etl");
         assertThat(JobProblems.of(evaluator).alerts())
                 .as(description)
                 .containsExactlyInAnyOrderElementsOf(JobAlert.of(full).stream()
@@ -112,7 +112,7 @@ class JobFastPathsTest {
     }
 
     @Test
-    void jobWithManyTasksIsEvaluatedFromFewOfThem() {
+    void findsStoppedTaskAmongManyWithOldRuns() {
         for (int run = 0; run < 40; run++) {
             String id = "" + run;
             replica.advanceTime(Duration.ofHours(1));
@@ -121,11 +121,6 @@ class JobFastPathsTest {
                     .toList());
         }
 
-        assertThat(new JobEvaluator(replica.view(), Permissions.ALL, now())
-                        .evaluate("a", 0, Set.of())
-                        .snapshot()
-                        .checks())
-                .hasSizeLessThan(30);
         assertThat(JobProblems.of(replica.view(), now()).alerts())
                 .singleElement()
                 .asString()
@@ -151,14 +146,13 @@ class JobFastPathsTest {
 
     @ParameterizedTest
     @CsvSource({"instance, run_id", "env, shard"})
-    void samplesJobWithNewCheckForEveryRun(String label, String otherLabel) {
+    void showsFewChecksOfJobWithNewCheckForEveryRun(String label, String otherLabel) {
         replica.applyAll(IntStream.range(0, 3000)
                 .mapToObj(i -> TestPushes.put(TestPushes.key("a", label, "h" + i, otherLabel, "" + i)))
                 .toList());
-        JobSnapshot snapshot = new JobEvaluator(replica.view(), Permissions.ALL, now())
-                .evaluate("a", 1, Set.of())
-                .snapshot();
-        assertThat(snapshot.checks()).hasSizeLessThan(300);
+        JobEvaluation evaluation =
+                new JobEvaluator(replica.view(), Permissions.ALL, now()).evaluate("a", /* hasDetails= */ true);
+        assertThat(new RecentChecks(evaluation).open(/* hasRunTable= */ true)).hasSizeLessThan(300);
         assertThat(job("a").checkCount()).isEqualTo(3000);
     }
 

@@ -44,7 +44,7 @@ final class RandomFleet {
 
     RandomFleet(int seed) {
         this.random = new Random(seed * 0x9E3779B97F4A7C15L);
-        this.hosts = CheckSampler.UNSAMPLED_MAX + 20 + random.nextInt(200);
+        this.hosts = JobChecks.UNCACHED_MAX + 20 + random.nextInt(200);
         this.hasRunIds = random.nextInt(3) == 0;
         this.hasMixedSettings = random.nextInt(4) == 0;
         this.faultEvery = List.of(8, 40, 2000).get(random.nextInt(3));

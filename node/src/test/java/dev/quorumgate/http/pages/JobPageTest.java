@@ -92,7 +92,7 @@ class JobPageTest {
 
         assertThat(server.get("/").text()).contains(">learned</span>");
         assertThat(fetchJobPage("a"))
-                .containsOnlyOnce("?expected_every=1h")
+                .containsOnlyOnce("<code>expected_every=1h")
                 .contains("learned from its runs", "- match: '{instance=\"x\"", "- match: '{instance=\"y\"");
     }
 

@@ -1,5 +1,9 @@
 package dev.quorumgate.http.push;
 
+import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.state.rules.Permissions;
+import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.http.JobFixture;
@@ -20,7 +24,6 @@ class PingFormTest {
     @BeforeEach
     void start() throws IOException {
         scene = new JobFixture(TestServer.builder());
-        scene.server.applyRules("access: [{user: '*', may: admin}]");
     }
 
     @AfterEach
@@ -47,7 +50,7 @@ class PingFormTest {
         assertThat(ping("1M", url, body.translateEscapes())).isEqualTo("OK");
 
         assertThat(scene.jobStates()).containsExactly("a failing, exit_code: " + reason);
-        assertThat(scene.fetchJob("a").at("/failure/output").asText()).isEqualTo(output);
+        assertThat(new JobEvaluator(scene.server.log.latestView(), Permissions.ALL, Instant.now()).findJob("a").flatMap(Job::failure).orElseThrow().output()).isEqualTo(output);
     }
 
     @ParameterizedTest

@@ -77,13 +77,14 @@ public record Job(
             List<PastRun> runs,
             List<PastRun> reports,
             Optional<DeclaredSettings> pingSettings,
-            List<Advice> advice) {}
+            Optional<Advice> advice) {}
 
     /**
-     * A suggested setting for a check.
+     * A suggested setting. A job has at most one, which each check that it concerns repeats.
      *
-     * @param parameter the setting as a URL-encoded ping parameter, such as {@code run_labels=instance}
-     * @param rule the setting as a YAML rule
+     * @param parameter the setting as a URL-encoded ping parameter, such as {@code run_labels=instance}; empty if the
+     *     job sends no pings, or a rule would override it
+     * @param rule the setting as YAML rules; empty if only a ping can make it
      */
     public record Advice(String message, String parameter, String rule) {}
 
@@ -179,13 +180,13 @@ public record Job(
     public record OverdueCheck(GroupingKey key, long lastRunNanos) {}
 
     /**
-     * Returns a YAML rule that would give the job a schedule, or empty if the job already has a schedule or a regular
-     * learned interval.
+     * Returns a YAML rule that would give the job a schedule, or empty if the job already has a schedule, a regular
+     * learned interval or other advice.
      */
     public Optional<String> suggestedRule() {
         boolean isUncertain =
                 expectation.map(expected -> !expected.schedule().isRegular()).orElse(state == State.NEW);
-        if (!isUncertain) {
+        if (!isUncertain || checks.stream().anyMatch(check -> check.advice.isPresent())) {
             return Optional.empty();
         }
         OffsetDateTime lastPush = Instant.ofEpochSecond(0, pushTimeNanos).atOffset(ZoneOffset.UTC);

@@ -276,24 +276,14 @@ public record JobPage(
                                 .noneMatch(run -> run.output().equals(failure.output())));
     }
 
-    /**
-     * Returns the suggested settings for the displayed checks. A setting that several checks need appears only once.
-     */
-    public List<Advice> collectAdvice() {
-        Map<List<String>, Map<CheckRow, String>> rulesByAdvice = new LinkedHashMap<>();
-        for (CheckRow checkRow : selectedCheck.map(List::of).orElse(checks)) {
-            for (Job.Advice advice : checkRow.check.advice()) {
-                rulesByAdvice
-                        .computeIfAbsent(List.of(advice.message(), advice.parameter()), unused -> new LinkedHashMap<>())
-                        .put(checkRow, advice.rule());
-            }
-        }
-        return rulesByAdvice.entrySet().stream()
-                .map(entry -> new Advice(
-                        entry.getKey().get(0),
-                        entry.getKey().get(1),
-                        entry.getValue().values().stream().distinct().collect(Collectors.joining()),
-                        List.copyOf(entry.getValue().keySet())))
+    /** Returns the job's advice, if it concerns any of the displayed checks. */
+    public Optional<Advice> findAdvice() {
+        List<CheckRow> concerned = selectedCheck.map(List::of).orElse(checks).stream()
+                .filter(each -> each.check.advice().isPresent())
                 .toList();
+        return concerned.stream()
+                .findFirst()
+                .flatMap(each -> each.check.advice())
+                .map(advice -> new Advice(advice.message(), advice.parameter(), advice.rule(), concerned));
     }
 }

@@ -1,0 +1,84 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.common.tree.TopK;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+/**
+ * Selects the problems of a job that get an alert. The problems that began last come first, so a new one always has an
+ * alert, and the same alerts keep firing while a large fleet fails repeatedly.
+ */
+final class AlertProblems {
+    static final int MAX = 100;
+
+    enum Kind {
+        FAILURE,
+        FLAPPING,
+        MISSED_RUN
+    }
+
+    /**
+     * A failure, flapping check or missed run.
+     *
+     * @param checks the checks that share the alert
+     * @param subject the one of them that the alert describes
+     * @param beganNanos when the problem began, or 0 if that is unknown
+     * @param isInfo true if the problem notifies nobody by default. It then takes no other problem's place
+     */
+    record Problem(Kind kind, List<CheckSummary> checks, CheckSummary subject, long beganNanos, boolean isInfo) {}
+
+    private final JobEvaluation evaluation;
+    private final TopK<Problem> first = new TopK<>(
+            Comparator.comparing(Problem::isInfo).thenComparingLong(problem -> -problem.beganNanos), MAX);
+
+    private AlertProblems(JobEvaluation evaluation) {
+        this.evaluation = evaluation;
+    }
+
+    static List<Problem> of(JobEvaluation evaluation) {
+        AlertProblems problems = new AlertProblems(evaluation);
+        problems.addFailures();
+        problems.addMissedRuns();
+        return problems.first.toSortedList();
+    }
+
+    private void addFailures() {
+        for (CheckSummary check : evaluation.troubled()) {
+            if (check.isFailing() || check.trouble().isFlapping()) {
+                Kind kind = check.isFailing() ? Kind.FAILURE : Kind.FLAPPING;
+                first.offer(new Problem(kind, List.of(check), check, check.trouble().failingSinceNanos(), false));
+            }
+        }
+    }
+
+    private void addMissedRuns() {
+        Map<List<?>, List<CheckSummary>> shared = new LinkedHashMap<>();
+        evaluation.missedChecks().forEach(check -> check.trouble()
+                .sharedAlert()
+                .ifPresentOrElse(
+                        id -> shared.computeIfAbsent(id, any -> new ArrayList<>()).add(check),
+                        () -> addMissedRun(List.of(check), check)));
+        shared.values()
+                .forEach(checks -> addMissedRun(
+                        checks, Collections.min(checks, Comparator.comparingLong(CheckSummary::deadlineSeconds))));
+        List<CheckSummary> wholeJob = evaluation.checksOfMissedJobWideRun();
+        if (!wholeJob.isEmpty()) {
+            addMissedRun(wholeJob, Collections.min(wholeJob, CheckSummary.LATEST_RUN));
+        }
+    }
+
+    /** A job that pings wants to be monitored, whereas a push may only deliver metrics. */
+    private void addMissedRun(List<CheckSummary> checks, CheckSummary subject) {
+        first.offer(new Problem(
+                Kind.MISSED_RUN,
+                checks,
+                subject,
+                TimeUnit.SECONDS.toNanos(evaluation.deadlineOf(subject)),
+                subject.usesLearnedInterval()
+                        && !evaluation.snapshot().runCounters().hasPinged()));
+    }
+}

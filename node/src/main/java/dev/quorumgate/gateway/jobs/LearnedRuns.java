@@ -1,0 +1,125 @@
+package dev.quorumgate.gateway.jobs;
+
+import dev.quorumgate.gateway.jobs.policy.JobPolicy;
+import dev.quorumgate.gateway.schedule.Deadline;
+import dev.quorumgate.gateway.schedule.IntervalSchedule;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+/**
+ * The runs that a job's learned interval expects from the checks without a declared schedule. Any of them can deliver
+ * the job's next run. One check can also become overdue while the others keep running.
+ */
+final class LearnedRuns {
+    /**
+     * Describes a regular check that has been silent for longer than ever.
+     *
+     * @param deadlineSeconds when the check's longest gap had elapsed
+     */
+    record Silence(Duration historySpan, Duration longestGap, long deadlineSeconds) {
+        /** Returns the check's silence, unless it has none or has expired long ago. */
+        static Optional<Silence> of(CheckRuns check) {
+            OptionalLong deadline = check.deadlineAfterLongestGap();
+            long forgottenSeconds =
+                    TimeUnit.NANOSECONDS.toSeconds(check.lastRunNanos() + JobReader.EXPIRED_RETENTION_NANOS) + 1;
+            return deadline.isPresent()
+                            && check.clock().hasReached(deadline.getAsLong())
+                            && (check.check().hasGroupWith(GroupRuns.Presence.STORED)
+                                    || !check.clock().hasReached(forgottenSeconds))
+                    ? Optional.of(new Silence(
+                            check.historySpan(),
+                            Duration.ofSeconds(check.longestGapSeconds()),
+                            deadline.getAsLong()))
+                    : Optional.empty();
+        }
+    }
+
+    private final IdentityHashMap<CheckSummary, ExpectedRun> missedByCheck = new IdentityHashMap<>(2);
+    private final List<CheckSummary> jobWideChecks = new ArrayList<>();
+    private final Optional<ExpectedRun> jobWideRun;
+
+    LearnedRuns(JobChecks checks, List<CheckSummary> summaries) {
+        JobSnapshot job = checks.job();
+        boolean isWholeJob = job.learnedDueTime().isPresent()
+                && summaries.stream().allMatch(check -> check.deadlineSeconds() == CheckSummary.NEVER);
+        boolean isActive = job.hasSeveralChecks()
+                && job.learnedDueTime()
+                        .filter(due -> !isWholeJob || !checks.clock().isOverdue(due))
+                        .isPresent();
+        for (CheckSummary check : summaries) {
+            Optional<ExpectedRun> missed = isActive && check.trouble().silence().isPresent()
+                    ? findOwnRun(check, job).filter(run -> checks.clock().isOverdue(run.due()))
+                    : Optional.empty();
+            if (missed.isPresent()) {
+                missedByCheck.put(check, missed.get());
+            } else if (isWholeJob && check.usesLearnedInterval()) {
+                jobWideChecks.add(check);
+            }
+        }
+        this.jobWideRun = jobWideChecks.isEmpty() ? Optional.empty() : Optional.of(toJobWideRun(checks));
+    }
+
+    /** Returns the run that a silent check owes. A check that runs much less often than its job has its own interval. */
+    private static Optional<ExpectedRun> findOwnRun(CheckSummary check, JobSnapshot job) {
+        Silence silence = check.trouble().silence().orElseThrow();
+        return job.learnedSchedule()
+                .get()
+                .filter(any -> silence.historySpan.toNanos() >= Math.max(1, job.learnedRunWindowNanos()))
+                .map(learned -> learned.interval().multipliedBy(4).compareTo(silence.longestGap) < 0
+                        ? new IntervalSchedule(silence.longestGap)
+                        : learned)
+                .map(schedule -> new ExpectedRun(
+                        check.policy(),
+                        /* isPerCheck= */ true,
+                        () -> Optional.of(schedule),
+                        Deadline.of(
+                                        schedule.nextDueTime(TimeUnit.NANOSECONDS.toSeconds(check.lastRunNanos())),
+                                        check.policy().grace(),
+                                        check.activeRuns())
+                                .extendDeadlineTo(silence.deadlineSeconds),
+                        0,
+                        check.explainsMissingRunAfter(check.lastRunNanos())));
+    }
+
+    private ExpectedRun toJobWideRun(JobChecks checks) {
+        CheckSummary latest = Collections.min(jobWideChecks, CheckSummary.LATEST_RUN);
+        JobPolicy policy = latest.policy();
+        List<Deadline.ActiveRun> activeRuns = new ArrayList<>();
+        boolean isExplained = false;
+        for (CheckSummary check : jobWideChecks) {
+            check.activeRuns().forEach(activeRuns::add);
+            isExplained |= check.explainsMissingRunAfter(latest.lastRunNanos());
+        }
+        return new ExpectedRun(
+                policy,
+                /* isPerCheck= */ false,
+                checks.job().learnedSchedule(),
+                Deadline.of(checks.job().learnedDueTime().orElseThrow(), policy.grace(), activeRuns),
+                0,
+                isExplained);
+    }
+
+    /** Returns the run that the learned interval expects from a check, alone or with the rest of its job. */
+    Optional<ExpectedRun> runOf(CheckSummary check) {
+        if (!check.usesLearnedInterval()) {
+            return Optional.empty();
+        }
+        ExpectedRun own = check.hasTrouble() ? missedByCheck.get(check) : null;
+        return own == null ? jobWideRun : Optional.of(own);
+    }
+
+    /** Returns the next run of the whole job, unless some check has a declared schedule. */
+    Optional<ExpectedRun> jobWideRun() {
+        return jobWideRun;
+    }
+
+    /** Returns the checks of which any can deliver the {@link #jobWideRun}. */
+    List<CheckSummary> jobWideChecks() {
+        return jobWideChecks;
+    }
+}
