@@ -300,7 +300,7 @@ groups:
       - alert: QuorumgateJobOverdue
         # Without a source, the part after "or" keeps a firing alert, so that an outage is not reported as a recovery. That ends
         # after a day if the scrape job has no targets. keep_firing_for bridges the time in which a new source applies its log.
-        # A learned interval is a guess. Its series has schedule_origin="learned", and severity="info" unless a rule sets another.
+        # A learned interval is a guess. Its series has schedule_origin="learned", and for a job without pings, severity="info".
         expr: |
           max without (pushed_instance) (label_replace(
             max without (instance, pod, node, cause, reason) (

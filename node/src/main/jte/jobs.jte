@@ -21,7 +21,7 @@
 </nav>
 </div>
 @if(page.rows().isEmpty())
-<div class="empty"><p>@if(page.jobCount() == 0 && !page.search().isEmpty())No jobs match “${DisplayFormat.truncate(page.search(), 200)}”.@elseif(page.state().isPresent())No ${page.search().isEmpty() ? "job" : "matching job"} is ${page.state().get().lowerCaseName()}.@else There are no jobs.@endif</p></div>
+<div class="empty"><p>@if(!frame.isUpToDate())No jobs to show, but this node is not up to date.@elseif(page.jobCount() == 0 && !page.search().isEmpty())No jobs match “${DisplayFormat.truncate(page.search(), 200)}”.@elseif(page.state().isPresent())No ${page.search().isEmpty() ? "job" : "matching job"} is ${page.state().get().lowerCaseName()}.@else There are no jobs.@endif</p></div>
 @else
 @template.jobtable(frame = frame, rows = page.rows(), page = page)
 @template.paging(paging = page.paging(), address = page.pagingBaseUrl())

@@ -21,7 +21,7 @@
 <tbody>
 @for(var push : page.rows())
 <tr data-key="${RefusedPushesPage.rowId(push)}">
-<th scope="row" class="what">@if(push.key().isPresent())@template.labels(labels = RefusedPushesPage.visibleLabels(push), most = GroupsPage.VALUE_LENGTH_MAX, search = page.search(), list = "refused")@endif@if(!push.hasCompleteKey())<div><code>${push.request()}</code></div>@endif@template.reason(text = TypeConflictMessage.simplify(push.reason()))</th>
+<th scope="row" class="what">@if(push.key().isPresent())@template.labels(labels = RefusedPushesPage.visibleLabels(push), most = GroupsPage.VALUE_LENGTH_MAX, search = page.search(), list = "refused")@endif@if(!push.hasCompleteKey())<div><code>${push.request()}</code></div>@endif@template.reason(text = TypeConflictMessage.simplify(push.reason().text()))</th>
 <td>@template.time(frame = frame, time = push.time())</td>
 <td data-label="From">@if(push.source().isEmpty())<span class="muted">hidden</span>@else${push.source()}@endif</td>
 <td data-label="Node">${push.node()}</td>

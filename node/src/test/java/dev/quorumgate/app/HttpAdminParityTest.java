@@ -16,6 +16,7 @@ import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.common.grpc.LocalCallers;
 import dev.quorumgate.common.grpc.RpcChannels;
 import dev.quorumgate.common.grpc.RpcServer;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.audit.AuditLog;
 import dev.quorumgate.http.LogCapture;
 import dev.quorumgate.http.Reply;
@@ -308,7 +309,8 @@ class HttpAdminParityTest {
             case TIMEOUT -> server.log.failAppends(new OutcomeUnknownException("timed out"));
             case FULL -> server.log.failAppends(new StoreFullException("full"));
             case RACING -> server.log.stubOutcome(new Outcome.UnexpectedCount(3));
-            case REJECTING -> server.log.stubOutcome(new Outcome.Rejected(Outcome.Cause.TOO_LARGE, "too much work", 0));
+            case REJECTING ->
+                server.log.stubOutcome(new Outcome.Rejected(Outcome.Cause.TOO_LARGE, Reason.of("too much work"), 0));
         }
     }
 

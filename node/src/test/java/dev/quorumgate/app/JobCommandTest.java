@@ -117,8 +117,7 @@ class JobCommandTest {
         JsonNode job = scene.fetchJobViaCli("etl");
         JobFixture.CliResult printed = scene.runCli("job", "list", "--job=etl");
         assertThat(printed.out()).containsPattern("CHECK +STATE .*\n.job=\"etl\",zone=\"eu\". +overdue .*[.]_");
-        assertThat(printed.err())
-                .contains(job.get("explanation").asText(), "in a ping: ?expected_every=1h", "- match: ");
+        assertThat(printed.err()).contains(job.get("explanation").asText(), "expected_every: 1h", "- match: ");
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.features;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -155,9 +156,9 @@ public final class SampleJobs {
                         "",
                         "",
                         JobSettings.NONE,
-                        "",
-                        "",
-                        "",
+                        Reason.NONE,
+                        Reason.NONE,
+                        Reason.NONE,
                         true,
                         StoreLimits.UNLIMITED,
                         SOURCE));
@@ -171,9 +172,9 @@ public final class SampleJobs {
                         output,
                         "",
                         JobSettings.NONE,
-                        "",
-                        "",
-                        "",
+                        Reason.NONE,
+                        Reason.NONE,
+                        Reason.NONE,
                         true,
                         StoreLimits.UNLIMITED,
                         SOURCE));

@@ -3,6 +3,7 @@ package dev.quorumgate.clustertests.operation;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -39,14 +40,17 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.yaml.snakeyaml.Yaml;
 
 /**
  * Goal: with the shipped alerts and the manual's configuration, each team is notified of its own failed and missed
- * runs. Alerts based only on a learned interval are discarded, and no outage is reported as a job's recovery.
+ * runs. The learned intervals of plain pushers are discarded, and no outage is reported as a job's recovery.
  */
 @ClusterTest
 @Tag("long")
@@ -70,6 +74,8 @@ class TeamAlertsTest {
 
     /** The job of each "resolved" notification. */
     private final List<String> resolvedJobs = new CopyOnWriteArrayList<>();
+
+    private final List<String> slackMessages = new CopyOnWriteArrayList<>();
 
     private final AtomicInteger heartbeats = new AtomicInteger();
 
@@ -189,6 +195,59 @@ class TeamAlertsTest {
         cluster.leader().log().awaitMessage("alarm=" + Alarm.Kind.BAD_CONFIG);
         assertThat(gateway.get("/rules?q=payments.yml").text()).contains("differs from these rules", "payments-0");
         pushAsTeam(gateway, "payments");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void criticalJobMutesOtherTeamOnlyWithStockInhibitRules(InhibitRules rules, TestRun run) throws Exception {
+        assumeTrue(
+                Shell.isOnPath("prometheus-alertmanager"), "skipped: the program 'prometheus-alertmanager' is missing");
+        TestCluster cluster = run.cluster().nodes(1).start();
+        cluster.cli().applyRules("rules: [{match: '{team=\"search\"}', labels: {severity: critical}}]");
+        String alertmanager = startAlertmanager(run, startWebhook(run), rules);
+        startPrometheus(run, cluster, alertmanager);
+        String ping = cluster.leader().gateway().url() + "/ping/job/dump/team/";
+
+        curl(ping + "search/1");
+        Await.until("the critical alert has arrived", () -> !notifications.isEmpty());
+        curl(ping + "data/113?host=%3C!channel%3E");
+
+        if (rules == InhibitRules.STOCK) {
+            Await.untilAsserted(
+                    "the other team's alert is muted",
+                    () -> assertThat(curl("http://" + alertmanager + "/api/v2/alerts?filter=team%3Ddata"))
+                            .contains("\"state\":\"suppressed\""));
+            return;
+        }
+        Await.untilAsserted(
+                "Slack has the reason and the link",
+                () -> assertThat(slackMessages)
+                        .singleElement()
+                        .asString()
+                        .containsPattern(
+                                "The job dump is failing. exit code 113 .* <http://\\S+/job\\?name=dump\\|Open")
+                        .contains("&lt;!channel")
+                        .doesNotContain("<!channel"));
+    }
+
+    /** The inhibit rules with which the guide's configuration is tested. */
+    enum InhibitRules {
+        GUIDE,
+        CHART,
+        /** The chart's example without our label, as kube-prometheus-stack ships it. */
+        STOCK;
+
+        String apply(String guide) throws IOException {
+            String example = Files.readString(Build.root().resolve("docker/helm/quorumgate/examples/scrape.yaml"))
+                    .lines()
+                    .filter(line -> line.startsWith("#       "))
+                    .map(line -> line.substring("#       ".length()) + "\n")
+                    .collect(Collectors.joining());
+            return this == GUIDE
+                    ? guide
+                    : guide.substring(0, guide.indexOf("inhibit_rules:"))
+                            + (this == CHART ? example : example.replace(", problem_id", ""));
+        }
     }
 
     /** Returns a file with 500 jobs that are not due yet. The first is critical, and two more of one team are overdue. */
@@ -367,11 +426,16 @@ class TeamAlertsTest {
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/", exchange -> {
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            JsonObject message = JsonParser.parseString(body).getAsJsonObject();
             if (exchange.getRequestURI().getPath().equals("/heartbeat")) {
                 heartbeats.incrementAndGet();
             }
-            for (JsonElement alert :
-                    JsonParser.parseString(body).getAsJsonObject().getAsJsonArray("alerts")) {
+            if (message.has("attachments")) {
+                JsonObject attachment =
+                        message.getAsJsonArray("attachments").get(0).getAsJsonObject();
+                slackMessages.add(attachment.get("text").getAsString());
+            }
+            for (JsonElement alert : message.has("alerts") ? message.getAsJsonArray("alerts") : new JsonArray()) {
                 JsonObject annotations = alert.getAsJsonObject().getAsJsonObject("annotations");
                 if (!annotations.has("job_url")) {
                     continue;
@@ -392,7 +456,8 @@ class TeamAlertsTest {
                             annotations.get("job_url").getAsString());
                 }
             }
-            exchange.sendResponseHeaders(200, -1);
+            exchange.sendResponseHeaders(200, 2);
+            exchange.getResponseBody().write("ok".getBytes(StandardCharsets.UTF_8));
             exchange.close();
         });
         server.start();
@@ -408,7 +473,11 @@ class TeamAlertsTest {
     }
 
     private static String startAlertmanager(TestRun run, String webhook) throws Exception {
-        String route = readYamlExample("Route the alerts")
+        return startAlertmanager(run, webhook, InhibitRules.GUIDE);
+    }
+
+    private static String startAlertmanager(TestRun run, String webhook, InhibitRules rules) throws Exception {
+        String route = rules.apply(readYamlExample("Route the alerts"))
                 .replaceAll("https://[^/]+", webhook)
                 .replace("_interval: 1m", "_interval: 1s")
                 .replace("route:\n", "route:\n  group_wait: 1s\n  group_interval: 1s\n");

@@ -212,7 +212,7 @@ final class GroupCalls {
                 .addAllLabels(GroupKeys.toProto(group.key()))
                 .setPushNanos(group.pushTimeNanos())
                 .setFailureNanos(group.failure().timeNanos())
-                .setFailureReason(group.failure().reason())
+                .setFailureReason(group.failure().reason().text())
                 .setFailureSource(group.failure().source())
                 .setFamilies(group.families().size())
                 .setSeries(size.series())

@@ -131,7 +131,8 @@ final class JobCalls {
         ClusterView members = deadline.await(admin.collectReports());
         ListRefusedPushesReply.Builder reply =
                 ListRefusedPushesReply.newBuilder().addAllSilent(members.unreachableMemberNames());
-        members.refusedPushes(request.getJob()).forEach(push -> reply.addPushes(push.toProto()));
+        members.refusedPushes(request.getJob())
+                .forEach(push -> reply.addPushes(push.toProto().toBuilder().clearTypedReason()));
         return reply.build();
     }
 

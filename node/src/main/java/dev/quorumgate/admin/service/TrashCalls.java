@@ -65,12 +65,12 @@ final class TrashCalls {
                 .setRestored(result.groups())
                 .setPushedAgain(restore.groupsSuperseded())
                 .setSkipped(result.skipped())
-                .setReason(result.reason())
+                .setReason(result.reason().text())
                 .setSeriesRestored(restore.series())
                 .setSeriesPushedAgain(restore.seriesSuperseded())
                 .setSeriesSkipped(restore.seriesSkipped())
                 .setWarning(restore.warning())
-                .setSeriesReason(restore.seriesSkipReason())
+                .setSeriesReason(restore.seriesSkipReason().text())
                 .build();
     }
 

@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.log;
 
 import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
@@ -84,7 +85,9 @@ public final class MultiEntryCommandRunner {
                 && (itemsDone > 0 || partialOutcome instanceof Outcome.SeriesChanged)) {
             Outcome.Rejected refusal = new Outcome.Rejected(
                     rejected.cause(),
-                    rejected.reason() + "; before that, it was applied to " + formatProgress(),
+                    Reason.of(
+                            "%s; before that, it was applied to %s",
+                            rejected.reason(), Reason.ofPublic(formatProgress())),
                     rejected.position());
             return CompletableFuture.completedFuture(
                     partialOutcome instanceof Outcome.SeriesChanged changed

@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.model;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import java.time.Instant;
@@ -26,7 +27,7 @@ public record RefusedPush(
         Optional<GroupingKey> key,
         boolean isKeyPartial,
         int status,
-        String reason,
+        Reason reason,
         long count) {
     private static final int REQUEST_LENGTH_MAX = 300;
     private static final int REASON_LENGTH_MAX = 1000;
@@ -34,7 +35,7 @@ public record RefusedPush(
 
     public RefusedPush {
         request = Utf16.truncate(request, REQUEST_LENGTH_MAX);
-        reason = Utf16.truncate(reason, REASON_LENGTH_MAX);
+        reason = reason.truncate(REASON_LENGTH_MAX);
         if (key.isPresent() && key.get().encoded().length > KEY_BYTES_MAX) {
             key = Optional.of(GroupingKey.ofJob(key.get().job())).filter(job -> job.encoded().length <= KEY_BYTES_MAX);
             isKeyPartial = true;
@@ -86,7 +87,7 @@ public record RefusedPush(
                 toGroupingKey(message.getLabelsMap()),
                 message.getLabelsPartial(),
                 message.getStatus(),
-                message.getReason(),
+                Reason.fromMessage(message.getReason(), message.getTypedReason()),
                 message.getCount());
     }
 
@@ -99,7 +100,8 @@ public record RefusedPush(
                 .putAllLabels(key.isPresent() ? key.get().asMap() : Map.of())
                 .setLabelsPartial(isKeyPartial)
                 .setStatus(status)
-                .setReason(reason)
+                .setReason(reason.text())
+                .setTypedReason(reason.storedIfTyped())
                 .setCount(count)
                 .build();
     }

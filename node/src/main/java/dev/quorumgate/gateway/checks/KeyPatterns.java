@@ -1,6 +1,5 @@
 package dev.quorumgate.gateway.checks;
 
-import java.util.Optional;
 import com.google.common.base.CharMatcher;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -77,7 +77,8 @@ public final class KeyPatterns {
                 labels.set(i, new Label(label.name(), masked));
                 // DaemonSet pods keep their node label, because nothing else distinguishes them.
                 hasPod |= key.labels().size() > 2
-                        && (isCronJobPod(label) || DEPLOYMENT_POD.matcher(label.value()).matches());
+                        && (isCronJobPod(label)
+                                || DEPLOYMENT_POD.matcher(label.value()).matches());
             }
         }
         return labels == null ? key : withoutLabels(GroupingKey.of(labels), hasPod ? NODE_LABELS : Set.of());
@@ -105,15 +106,18 @@ public final class KeyPatterns {
         }
         return Optional.of(CRON_JOB_POD.matcher(label.value()))
                 .filter(matcher -> matcher.matches()
-                        || (length == CUT_LENGTH && matcher.usePattern(CUT_CRON_JOB_POD).matches()));
+                        || (length == CUT_LENGTH
+                                && matcher.usePattern(CUT_CRON_JOB_POD).matches()));
     }
 
     /** Returns the name of the Job that would have given its pod this name. Many host names match too. */
     public static Optional<String> findJobOfPod(Label label) {
         String value = label.value();
-        Matcher pod = JOB_POD.matcher(value.length() > CUT_LENGTH || label.name().equals(GroupingKey.JOB) ? "" : value);
+        Matcher pod =
+                JOB_POD.matcher(value.length() > CUT_LENGTH || label.name().equals(GroupingKey.JOB) ? "" : value);
         return pod.matches()
-                        && (!DEPLOYMENT_POD.matcher(value).matches() || UNIX_TIME.matcher(pod.group(1)).matches())
+                        && (!DEPLOYMENT_POD.matcher(value).matches()
+                                || UNIX_TIME.matcher(pod.group(1)).matches())
                 ? Optional.of(pod.group(1))
                 : Optional.empty();
     }
@@ -134,11 +138,11 @@ public final class KeyPatterns {
         }
         Optional<Matcher> cronJob = matchCronJobPod(label);
         if (cronJob.isPresent()) {
-            return cronJob.get().group(1) + "-*" + Objects.toString(cronJob.get().group(3), "");
+            return cronJob.get().group(1) + "-*"
+                    + Objects.toString(cronJob.get().group(3), "");
         }
         Matcher matcher = DEPLOYMENT_POD.matcher(value);
-        if (matcher.matches()
-                || (isPodLabel && matcher.usePattern(OTHER_POD).matches())) {
+        if (matcher.matches() || (isPodLabel && matcher.usePattern(OTHER_POD).matches())) {
             return matcher.group(1) + "-*";
         }
         return value;

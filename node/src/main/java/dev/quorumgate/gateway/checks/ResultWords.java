@@ -8,6 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
+
 /** The words with which a job reports its result. A word means the same in a suffix, a query and a form. */
 public final class ResultWords {
     /** {@link Command.Signal#EXIT} stands for the exit code 0. */

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.delete;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.query.SeriesQuery;
 import dev.quorumgate.gateway.query.TrashQuery;
@@ -144,7 +145,8 @@ public final class DeletionService {
                 throw DeletionGuards.countMismatchError(unexpected.matchCount(), "groups");
             }
             if (outcome instanceof Outcome.Rejected rejected) {
-                throw RequestException.invalidParameter(SelectorParser.PARAMETER, rejected.reason());
+                throw RequestException.invalidParameter(
+                        SelectorParser.PARAMETER, rejected.reason().text());
             }
             return (Outcome.Accepted) outcome;
         });
@@ -300,7 +302,7 @@ public final class DeletionService {
                         .allMatch(key -> permissions.isAllowed(Permission.SCRAPE, key));
         Redactor redactor = new Redactor(permissions);
         return TrashRestore.run(matches, rules, command -> appender.append(client, command))
-                .thenApply(result -> result.withMessages(
-                        message -> isReadable || message.isEmpty() ? redactor.redactResponse(message) : UNREADABLE));
+                .thenApply(result -> result.withMessages(message ->
+                        isReadable || message.isEmpty() ? redactor.redactResponse(message) : Reason.of(UNREADABLE)));
     }
 }

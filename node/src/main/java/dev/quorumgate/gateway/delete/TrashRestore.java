@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.delete;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.query.RestoreSpikeCheck;
 import dev.quorumgate.gateway.query.TrashQuery;
 import dev.quorumgate.gateway.request.RequestException;
@@ -25,7 +26,7 @@ public record TrashRestore(
         int groupsSuperseded,
         long series,
         long seriesSkipped,
-        String seriesSkipReason,
+        Reason seriesSkipReason,
         long seriesSuperseded,
         String warning) {
     /**
@@ -51,7 +52,7 @@ public record TrashRestore(
     }
 
     /** Returns a copy with the function applied to both reasons and the warning. */
-    TrashRestore withMessages(UnaryOperator<String> change) {
+    TrashRestore withMessages(UnaryOperator<Reason> change) {
         return new TrashRestore(
                 new Outcome.Restored(groups.groups(), groups.skipped(), change.apply(groups.reason())),
                 groupsSuperseded,
@@ -59,7 +60,7 @@ public record TrashRestore(
                 seriesSkipped,
                 change.apply(seriesSkipReason),
                 seriesSuperseded,
-                change.apply(warning));
+                change.apply(Reason.ofInput(warning, "")).text());
     }
 
     private static TrashRestore fromGroupOutcome(Outcome outcome, TrashQuery.Result matches) {
@@ -71,7 +72,7 @@ public record TrashRestore(
                 matches.replacedCount(),
                 0,
                 0,
-                "",
+                Reason.NONE,
                 0,
                 matches.spikeCheck().formatWarning());
     }
@@ -98,7 +99,7 @@ public record TrashRestore(
     }
 
     private TrashRestore withSkippedSeries(TrashQuery.SeriesDeletion deletion, long count, Outcome.Rejected refusal) {
-        String reason = "deletion " + deletion.id() + " in " + deletion.group() + ": " + refusal.reason();
+        Reason reason = Reason.of("deletion %s in %s: %s", deletion.id(), deletion.group(), refusal.reason());
         return new TrashRestore(
                 groups,
                 groupsSuperseded,

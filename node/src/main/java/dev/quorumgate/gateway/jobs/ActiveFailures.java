@@ -1,13 +1,15 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.state.runs.RunHistory;
 import dev.quorumgate.gateway.checks.KeyPatterns;
+import dev.quorumgate.gateway.jobs.groups.GroupRuns;
+import dev.quorumgate.gateway.jobs.groups.RunResult;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.runs.RefusedGroups;
+import dev.quorumgate.state.runs.RunHistory;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -72,7 +74,9 @@ final class ActiveFailures {
                 latest = new Failure(
                         cause,
                         last.source(),
-                        count < RunHistory.RUNS_MAX ? runs.get(runs.size() - count).startOrEndNanos() : 0);
+                        count < RunHistory.RUNS_MAX
+                                ? runs.get(runs.size() - count).startOrEndNanos()
+                                : 0);
             }
         }
         return Optional.ofNullable(latest).or(() -> findInvalidSchedule(check));
@@ -115,7 +119,8 @@ final class ActiveFailures {
                         .map(error -> FailureCause.forInvalidSchedule(runs.key(), error))
                         .stream())
                 .reduce(FailureCause::mostRecent)
-                .map(cause -> new Failure(cause, RunResult.Source.PING, cause.timeNanos()));
+                .map(cause ->
+                        new Failure(cause.redact(check.job().redactor()), RunResult.Source.PING, cause.timeNanos()));
     }
 
     /** Returns whether a group starts so often that its history drops the failures before they can be counted. */

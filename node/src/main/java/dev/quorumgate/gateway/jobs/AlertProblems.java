@@ -8,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+
 /**
  * Selects the problems of a job that get an alert. The problems that began last come first, so a new one always has an
  * alert, and the same alerts keep firing while a large fleet fails repeatedly.
@@ -32,8 +33,8 @@ final class AlertProblems {
     record Problem(Kind kind, List<CheckSummary> checks, CheckSummary subject, long beganNanos, boolean isInfo) {}
 
     private final JobEvaluation evaluation;
-    private final TopK<Problem> first = new TopK<>(
-            Comparator.comparing(Problem::isInfo).thenComparingLong(problem -> -problem.beganNanos), MAX);
+    private final TopK<Problem> first =
+            new TopK<>(Comparator.comparing(Problem::isInfo).thenComparingLong(problem -> -problem.beganNanos), MAX);
 
     private AlertProblems(JobEvaluation evaluation) {
         this.evaluation = evaluation;
@@ -50,18 +51,22 @@ final class AlertProblems {
         for (CheckSummary check : evaluation.troubled()) {
             if (check.isFailing() || check.trouble().isFlapping()) {
                 Kind kind = check.isFailing() ? Kind.FAILURE : Kind.FLAPPING;
-                first.offer(new Problem(kind, List.of(check), check, check.trouble().failingSinceNanos(), false));
+                first.offer(
+                        new Problem(kind, List.of(check), check, check.trouble().failingSinceNanos(), false));
             }
         }
     }
 
     private void addMissedRuns() {
         Map<List<?>, List<CheckSummary>> shared = new LinkedHashMap<>();
-        evaluation.missedChecks().forEach(check -> check.trouble()
-                .sharedAlert()
-                .ifPresentOrElse(
-                        id -> shared.computeIfAbsent(id, any -> new ArrayList<>()).add(check),
-                        () -> addMissedRun(List.of(check), check)));
+        evaluation
+                .missedChecks()
+                .forEach(check -> check.trouble()
+                        .sharedAlert()
+                        .ifPresentOrElse(
+                                id -> shared.computeIfAbsent(id, any -> new ArrayList<>())
+                                        .add(check),
+                                () -> addMissedRun(List.of(check), check)));
         shared.values()
                 .forEach(checks -> addMissedRun(
                         checks, Collections.min(checks, Comparator.comparingLong(CheckSummary::deadlineSeconds))));

@@ -1,23 +1,23 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.gateway.checks.ResultWords;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.regex.Pattern;
 import dev.quorumgate.gateway.checks.AlertLabels;
+import dev.quorumgate.gateway.checks.ResultWords;
+import dev.quorumgate.gateway.jobs.groups.RunResult;
 import dev.quorumgate.gateway.jobs.policy.CheckKey;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.JobSettings;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -29,11 +29,12 @@ final class ChangingLabels {
     private static final int COUNTED_MAX = 1000;
     private static final int ENVIRONMENTS_MAX = 5;
 
-    private static final Pattern RUN_LABEL = Pattern.compile(
-            "id|uuid|attempt|try|retry|(run|build|exec|execution|invocation|workflow)(_?(id|name))?");
+    private static final Pattern RUN_LABEL =
+            Pattern.compile("id|uuid|attempt|try|retry|(run|build|exec|execution|invocation|workflow)(_?(id|name))?");
 
     /** Finds a UUID, a hash or a time with its minutes. */
-    private static final Pattern RUN_ID = Pattern.compile("\\p{XDigit}{8}-\\p{XDigit}{4}-|\\p{XDigit}{32}|\\dT\\d\\d:?\\d\\d");
+    private static final Pattern RUN_ID =
+            Pattern.compile("\\p{XDigit}{8}-\\p{XDigit}{4}-|\\p{XDigit}{32}|\\dT\\d\\d:?\\d\\d");
 
     // Merging the values of these labels would let one owner or environment hide another.
     private static final Set<String> OWNER_LABELS = Set.of(AlertLabels.TEAM, "project");
@@ -80,15 +81,22 @@ final class ChangingLabels {
         boolean hasHosts = checks.size() > 1.5 * (1 + Math.round(span / (2.0 * window)));
         Map<String, Map<String, LongSummaryStatistics>> timesByValue = new TreeMap<>();
         for (CheckSummary check : checks) {
-            evaluation.keyOf(check).labels().forEach(label -> timesByValue
-                    .computeIfAbsent(label.name(), any -> new HashMap<>())
-                    .computeIfAbsent(label.value(), any -> new LongSummaryStatistics())
-                    .accept(check.lastRunNanos()));
+            evaluation
+                    .keyOf(check)
+                    .labels()
+                    .forEach(label -> timesByValue
+                            .computeIfAbsent(label.name(), any -> new HashMap<>())
+                            .computeIfAbsent(label.value(), any -> new LongSummaryStatistics())
+                            .accept(check.lastRunNanos()));
         }
         timesByValue.entrySet().removeIf(label -> {
             Collection<LongSummaryStatistics> times = label.getValue().values();
             return times.size() < 2
-                    || 2 * times.stream().mapToLong(LongSummaryStatistics::getCount).sum() <= checks.size()
+                    || 2
+                                    * times.stream()
+                                            .mapToLong(LongSummaryStatistics::getCount)
+                                            .sum()
+                            <= checks.size()
                     || (hasHosts && times.stream().anyMatch(each -> each.getMax() - each.getMin() >= 3 * window / 2))
                     || OWNER_LABELS.contains(label.getKey())
                     // Many values of an environment label are previews.
@@ -106,7 +114,8 @@ final class ChangingLabels {
         long since = check.check().latestGroup().lastActivityNanos();
         return recent.stream()
                 .filter(other -> other.lastRunNanos() > since && other.failure().isEmpty())
-                .min(Comparator.comparingInt(other -> differingLabels(check, other).size()))
+                .min(Comparator.comparingInt(
+                        other -> differingLabels(check, other).size()))
                 .filter(other -> differsOnlyInRunOrState(check, other)
                         || (mayNameHosts && isSafeToMerge(check, differingLabels(check, other))))
                 .map(other -> differingLabels(check, other))
@@ -122,7 +131,8 @@ final class ChangingLabels {
                 && own.keySet().stream().allMatch(name -> {
                     List<String> values = List.of(own.getOrDefault(name, ""), others.getOrDefault(name, ""));
                     return values.get(0).equals(values.get(1))
-                            || values.stream().allMatch(value -> ResultWords.parse(value).isPresent())
+                            || values.stream()
+                                    .allMatch(value -> ResultWords.parse(value).isPresent())
                             || (isRerun
                                     && !OWNER_LABELS.contains(name)
                                     && (RUN_LABEL.matcher(name).matches()

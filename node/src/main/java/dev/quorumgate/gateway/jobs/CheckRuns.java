@@ -2,6 +2,11 @@ package dev.quorumgate.gateway.jobs;
 
 import com.google.common.base.Suppliers;
 import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
+import dev.quorumgate.gateway.jobs.groups.Check;
+import dev.quorumgate.gateway.jobs.groups.GroupRuns;
+import dev.quorumgate.gateway.jobs.groups.JobSnapshot;
+import dev.quorumgate.gateway.jobs.groups.RunResult;
+import dev.quorumgate.gateway.jobs.groups.StartedRuns;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.policy.CheckKey;
 import dev.quorumgate.gateway.jobs.policy.JobPolicy;
@@ -149,8 +154,7 @@ final class CheckRuns {
     }
 
     /**
-     * Returns the run results of all the check's groups, oldest first. Every failure that a client is shown comes from
-     * here, so this is where failures are redacted.
+     * Returns the run results of all the check's groups, oldest first. Their failures are redacted for the client.
      */
     List<RunResult> results() {
         if (results == null) {
@@ -186,7 +190,9 @@ final class CheckRuns {
 
     /** Returns whether the check is shown. Deleting its groups does not end a failure or a run in progress. */
     boolean isListed() {
-        return check.exists() || failure().isPresent() || startedRuns.runningSince().isPresent();
+        return check.exists()
+                || failure().isPresent()
+                || startedRuns.runningSince().isPresent();
     }
 
     /** Returns whether all the check's groups are {@linkplain GroupPolicy#isFailureFree free of failures}. */
@@ -263,8 +269,12 @@ final class CheckRuns {
         boolean hasRecords = !policy().usesLearnedInterval()
                 && check.latestGroup().evictedBeforeNanos() == 0
                 && !check.latestGroup().pings().finishedRuns().isEmpty();
+        // Like the agents of a pool, a check that skips scheduled runs need not have taken part in that one.
+        boolean skipsRuns = policy().schedule().isPresent()
+                && MissedRuns.mayHaveSkippedRun(this)
+                && Math.abs(firstRunNanos - other.firstRunNanos) > runWindowNanos();
         return !equals(other)
-                && ((!hasRecords && firstRunNanos <= time && time <= lastRunNanos)
+                && ((!hasRecords && !skipsRuns && firstRunNanos <= time && time <= lastRunNanos)
                         || LongStream.concat(successTimesNanos(), LongStream.of(firstRunNanos))
                                 .anyMatch(runNanos -> Math.abs(runNanos - time) <= runWindowNanos()));
     }

@@ -1,6 +1,8 @@
 package dev.quorumgate.gateway.jobs;
 
 import com.google.common.primitives.ImmutableLongArray;
+import dev.quorumgate.gateway.jobs.groups.Check;
+import dev.quorumgate.gateway.jobs.groups.RunResult;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.gateway.schedule.Deadline;
@@ -11,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+
 /**
  * What a job's state and alerts depend on, of one check. It references no group, and stays valid until the check's groups
  * change or its next deadline passes. Times are Unix nanoseconds.
@@ -41,7 +44,8 @@ record CheckSummary(
         Trouble trouble) {
     static final long NEVER = Long.MAX_VALUE;
 
-    static final Comparator<CheckSummary> LATEST_RUN = (left, right) -> Long.compare(right.lastRunNanos, left.lastRunNanos);
+    static final Comparator<CheckSummary> LATEST_RUN =
+            (left, right) -> Long.compare(right.lastRunNanos, left.lastRunNanos);
     static final Comparator<CheckSummary> LATEST_ACTIVITY =
             (left, right) -> Long.compare(right.lastActivityNanos, left.lastActivityNanos);
 
@@ -160,7 +164,8 @@ record CheckSummary(
         return BYTES
                 + (long) ACTIVE_RUN_BYTES * activeRuns.size()
                 + (hasTrouble()
-                        ? TROUBLE_BYTES + (long) Long.BYTES * (trouble.failureTimes.length() + trouble.failingGroups.size())
+                        ? TROUBLE_BYTES
+                                + (long) Long.BYTES * (trouble.failureTimes.length() + trouble.failingGroups.size())
                         : 0);
     }
 }

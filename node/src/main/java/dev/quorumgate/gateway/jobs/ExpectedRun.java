@@ -9,6 +9,7 @@ import dev.quorumgate.gateway.schedule.Schedule;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+
 /**
  * The next run that a schedule expects from a check, or that a job's learned interval expects from any of its checks.
  *

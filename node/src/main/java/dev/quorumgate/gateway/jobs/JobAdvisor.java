@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+
 /** Chooses the one piece of advice for a job. Its checks must be right before a schedule can help. */
 record JobAdvisor(JobEvaluation evaluation, RunLabelAdvice runLabels) {
     private static final int COMPARED_MAX = 20;
@@ -37,7 +38,8 @@ record JobAdvisor(JobEvaluation evaluation, RunLabelAdvice runLabels) {
 
     /** Returns the advice for those of the given checks that it concerns. It is the same for all of them. */
     Map<CheckRuns, Job.Advice> advise(List<CheckRuns> checks) {
-        List<CheckRuns> withIds = checks.stream().filter(JobAdvisor::hasIdAsLabelName).toList();
+        List<CheckRuns> withIds =
+                checks.stream().filter(JobAdvisor::hasIdAsLabelName).toList();
         if (!withIds.isEmpty()) {
             return Maps.toMap(withIds, any -> ID_ADVICE);
         }
@@ -45,7 +47,8 @@ record JobAdvisor(JobEvaluation evaluation, RunLabelAdvice runLabels) {
         if (setting.isEmpty()) {
             return suggestSchedule(checks);
         }
-        Set<Long> concerned = runLabels.checks().stream().map(CheckSummary::keyHash).collect(Collectors.toSet());
+        Set<Long> concerned =
+                runLabels.checks().stream().map(CheckSummary::keyHash).collect(Collectors.toSet());
         return checks.stream()
                 .filter(check -> concerned.contains(check.check().key().labels().hash64()))
                 .collect(Collectors.toMap(check -> check, any -> setting.get()));
@@ -61,11 +64,14 @@ record JobAdvisor(JobEvaluation evaluation, RunLabelAdvice runLabels) {
     private Map<CheckRuns, Job.Advice> suggestSchedule(List<CheckRuns> checks) {
         Map<Duration, List<CheckRuns>> byInterval = new LinkedHashMap<>();
         checks.forEach(check -> suggestInterval(check)
-                .ifPresent(interval -> byInterval.computeIfAbsent(interval, any -> new ArrayList<>()).add(check)));
+                .ifPresent(interval -> byInterval
+                        .computeIfAbsent(interval, any -> new ArrayList<>())
+                        .add(check)));
         if (byInterval.isEmpty()) {
             return Map.of();
         }
-        Map.Entry<Duration, List<CheckRuns>> first = byInterval.entrySet().iterator().next();
+        Map.Entry<Duration, List<CheckRuns>> first =
+                byInterval.entrySet().iterator().next();
         String interval = Quantities.formatShortDuration(first.getKey());
         boolean pings = evaluation.snapshot().runCounters().hasPinged();
         Job.Advice advice = new Job.Advice(
@@ -101,7 +107,9 @@ record JobAdvisor(JobEvaluation evaluation, RunLabelAdvice runLabels) {
         boolean isUnsafe = (isOneOfSeveral && check.hasRunOnce())
                 || (learned.get().toHours() >= 6 && age < WEEK_OF_RUNS.toSeconds())
                 || check.longestGapSeconds() > suggested.nextDueTime(0).overdue() // an agent in a pool
-                || evaluation.clock().isOverdue(suggested.nextDueTime(TimeUnit.NANOSECONDS.toSeconds(check.lastRunNanos())))
+                || evaluation
+                                .clock()
+                                .isOverdue(suggested.nextDueTime(TimeUnit.NANOSECONDS.toSeconds(check.lastRunNanos())))
                         != (evaluation.stateOf(check) == Job.State.OVERDUE);
         return isUnsafe ? Optional.empty() : Optional.of(suggested.interval());
     }

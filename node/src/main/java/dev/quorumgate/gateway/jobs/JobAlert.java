@@ -2,23 +2,18 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.checks.AlertLabels;
+import dev.quorumgate.gateway.jobs.groups.Check;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.ScheduleSpec;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -48,7 +43,8 @@ public record JobAlert(
      * @param key the labels that identify the problem for as long as it lasts
      * @param locationLabels the labels to show in the alert's reason
      */
-    private record Description(GroupingKey key, List<Label> locationLabels, String cause, String reason, Instant since) {}
+    private record Description(
+            GroupingKey key, List<Label> locationLabels, String cause, String reason, Instant since) {}
 
     String job() {
         return labels.getOrDefault(AlertLabels.PREFIX + GroupingKey.JOB, "");

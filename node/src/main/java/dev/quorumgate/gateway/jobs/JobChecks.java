@@ -3,6 +3,10 @@ package dev.quorumgate.gateway.jobs;
 import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
 import dev.quorumgate.gateway.jobs.cache.HashIndex;
 import dev.quorumgate.gateway.jobs.cache.JobCache;
+import dev.quorumgate.gateway.jobs.groups.Check;
+import dev.quorumgate.gateway.jobs.groups.GroupRuns;
+import dev.quorumgate.gateway.jobs.groups.JobGroups;
+import dev.quorumgate.gateway.jobs.groups.JobSnapshot;
 import dev.quorumgate.metrics.model.GroupingKey;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -13,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 /**
  * All checks of a job. Each has a {@link CheckSummary}, which a large job takes from the cache. Only the checks that
  * somebody {@linkplain #open opens} are evaluated in full. Not thread-safe.

@@ -1,6 +1,10 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.TopK;
+import dev.quorumgate.gateway.jobs.groups.Check;
+import dev.quorumgate.gateway.jobs.groups.GroupRuns;
+import dev.quorumgate.gateway.jobs.groups.JobSnapshot;
+import dev.quorumgate.gateway.jobs.groups.RunResult;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
@@ -74,7 +78,9 @@ record JobDescriber(
                 runs,
                 selected.isEmpty() ? List.of() : collectRecentResults(withTrashedGroups(recent)),
                 collectLatestWarnings(),
-                evaluation.openFirst(LISTED_MAX, troubled(check -> check.trouble().isFlapping()), worstFirst()).stream()
+                evaluation
+                        .openFirst(LISTED_MAX, troubled(check -> check.trouble().isFlapping()), worstFirst())
+                        .stream()
                         .flatMap(check -> ActiveFailures.detectFlapping(check).stream())
                         .toList(),
                 Stream.concat(worstCheck.stream(), recent.stream().filter(CheckRuns::isListed))
@@ -86,7 +92,9 @@ record JobDescriber(
                 selected.stream()
                         .map(check -> describeCheck(
                                 check,
-                                snapshot.hasSeveralChecks() ? buildCheckTimeline(check) : runs,
+                                snapshot.hasSeveralChecks()
+                                        ? buildCheckTimeline(check)
+                                        : buildOnlyCheckTimeline(check, runs, next),
                                 Optional.ofNullable(advice.get(check))))
                         .toList());
     }
@@ -100,7 +108,8 @@ record JobDescriber(
     }
 
     private Comparator<CheckSummary> worstFirst() {
-        return Comparator.<CheckSummary>comparingInt(check -> evaluation.stateOf(check).rank())
+        return Comparator.<CheckSummary>comparingInt(
+                        check -> evaluation.stateOf(check).rank())
                 .thenComparing(CheckSummary.LATEST_ACTIVITY);
     }
 
@@ -247,6 +256,18 @@ record JobDescriber(
         return hasSeveralExpected ? MissedRuns.markMissed(runs, evaluation, recent) : runs;
     }
 
+    /** Returns the job's runs, without those of the checks that have been retired or deleted. */
+    private List<PastRun> buildOnlyCheckTimeline(CheckRuns check, List<PastRun> runs, Optional<Job.Expectation> next) {
+        List<GroupRuns> own = trashed.stream()
+                .filter(group -> check.check().isPlaceholder()
+                        || CheckKey.of(group.key(), check.policy())
+                                .equals(check.check().key()))
+                .toList();
+        return own.size() == trashed.size()
+                ? runs
+                : new JobDescriber(evaluation, own, canSeeAllGroups, isVisible).buildJobTimeline(List.of(check), next);
+    }
+
     /** Builds the run timeline of a single check. A check that ran once does not miss the runs of a learned interval. */
     private List<PastRun> buildCheckTimeline(CheckRuns check) {
         Optional<ExpectedRun> expected =
@@ -264,8 +285,10 @@ record JobDescriber(
         if (!evaluation.snapshot().hasSeveralChecks() || !evaluation.expectsAnyCheckSeparately()) {
             return new Job.OverdueChecks(0, 0, List.of());
         }
-        List<CheckSummary> missed =
-                evaluation.missedChecks().filter(check -> !check.isPlaceholder()).toList();
+        List<CheckSummary> missed = evaluation
+                .missedChecks()
+                .filter(check -> !check.isPlaceholder())
+                .toList();
         return new Job.OverdueChecks(
                 missed.size(),
                 evaluation.expectedCheckCount(),

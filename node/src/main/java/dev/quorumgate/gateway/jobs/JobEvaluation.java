@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.TopK;
 import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
+import dev.quorumgate.gateway.jobs.groups.JobSnapshot;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.policy.JobPolicy;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 /**
  * The states (failing, overdue, new or ok) of a job and its checks at a given instant. This is their only definition.
  * It reads only the summaries of the checks, so a job of any size is evaluated in the same way.
@@ -76,7 +78,8 @@ final class JobEvaluation {
         }
         return isOverdue(check)
                 ? Job.State.OVERDUE
-                : stateWithoutProblem(check.policy(), check.lastRunNanos(), snapshot().learnedDueTime());
+                : stateWithoutProblem(
+                        check.policy(), check.lastRunNanos(), snapshot().learnedDueTime());
     }
 
     /** Returns the state of a check that is neither failing nor overdue. */

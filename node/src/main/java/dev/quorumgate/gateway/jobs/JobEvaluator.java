@@ -2,6 +2,8 @@ package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
 import dev.quorumgate.gateway.jobs.cache.JobCache;
+import dev.quorumgate.gateway.jobs.groups.GroupRuns;
+import dev.quorumgate.gateway.jobs.groups.StartedRuns;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.request.Redactor;
@@ -108,8 +110,8 @@ public final class JobEvaluator {
 
     /** Returns why a stored group's last run failed, or empty if it did not fail. */
     public Optional<FailureCause> findFailure(Group group) {
-        Supplier<Duration> defaultLimit = () -> defaultLimits.computeIfAbsent(
-                reader.policyOfStored(group).checkKeyHashOf(group.key()), any -> {
+        Supplier<Duration> defaultLimit =
+                () -> defaultLimits.computeIfAbsent(reader.policyOfStored(group).checkKeyHashOf(group.key()), any -> {
                     CheckRuns whole = readCheckOf(group);
                     return StartedRuns.learnLimit(whole.check(), whole.job());
                 });
@@ -123,10 +125,12 @@ public final class JobEvaluator {
             return Optional.empty();
         }
         // Whether a learned interval applies also depends on the job's other checks.
-        Optional<ExpectedRun> expected =
-                check.policy().usesLearnedInterval() && LearnedRuns.Silence.of(check).isPresent()
-                        ? withinMemoryLimit(group.key().job(), () -> findRunInJob(check.check().key().labels()))
-                        : ExpectedRun.findDeclared(check);
+        Optional<ExpectedRun> expected = check.policy().usesLearnedInterval()
+                        && LearnedRuns.Silence.of(check).isPresent()
+                ? withinMemoryLimit(
+                        group.key().job(),
+                        () -> findRunInJob(check.check().key().labels()))
+                : ExpectedRun.findDeclared(check);
         return expected.filter(run -> run.isPerCheck() && run.due().isOverdue(now) && !run.isExplainedByFailure())
                 .map(run -> run.due().expectedAt());
     }
@@ -142,10 +146,12 @@ public final class JobEvaluator {
     private CheckRuns readCheckOf(Group group) {
         String job = group.key().job();
         return reader.tryReadCheckOf(group)
-                .orElseGet(() -> withinMemoryLimit(job, () -> reader.read(job, /* hasDetails= */ true)
-                        .evaluateChecksOf(each -> each.key().equals(group.key()), Set.of())
-                        .findFirst()
-                        .orElseThrow()));
+                .orElseGet(() -> withinMemoryLimit(
+                        job,
+                        () -> reader.read(job, /* hasDetails= */ true)
+                                .evaluateChecksOf(each -> each.key().equals(group.key()), Set.of())
+                                .findFirst()
+                                .orElseThrow()));
     }
 
     /** Returns the given stored groups for which {@link #findFailure} finds a failure. */
@@ -209,7 +215,9 @@ public final class JobEvaluator {
     /** Returns a job without its checks, as shown in the job list. */
     Job summarize(String job) {
         return withinMemoryLimit(
-                job, () -> newDescriber(evaluate(job, /* hasDetails= */ true)).describeJob(1, (position, checkKey) -> false));
+                job,
+                () -> newDescriber(evaluate(job, /* hasDetails= */ true))
+                        .describeJob(1, (position, checkKey) -> false));
     }
 
     /** Evaluates the checks of a job that have expired or deleted groups, with all of these. */

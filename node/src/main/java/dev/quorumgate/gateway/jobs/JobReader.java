@@ -1,15 +1,20 @@
 package dev.quorumgate.gateway.jobs;
 
-import java.util.function.Supplier;
 import com.google.common.base.Suppliers;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreeCursor;
 import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
 import dev.quorumgate.gateway.jobs.cache.JobCache;
-import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.groups.Check;
+import dev.quorumgate.gateway.jobs.groups.CheckKeyResolver;
+import dev.quorumgate.gateway.jobs.groups.GroupPolicy;
+import dev.quorumgate.gateway.jobs.groups.GroupRuns;
+import dev.quorumgate.gateway.jobs.groups.JobGroups;
+import dev.quorumgate.gateway.jobs.groups.JobSnapshot;
+import dev.quorumgate.gateway.jobs.groups.PlaceholderChecks;
+import dev.quorumgate.gateway.jobs.groups.StrayGroups;
 import dev.quorumgate.gateway.jobs.policy.CheckKey;
-import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.gateway.jobs.policy.JobPolicyFactory;
 import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.gateway.schedule.DueTime;
@@ -18,7 +23,6 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rule;
-import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
@@ -32,18 +36,13 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -179,7 +178,8 @@ final class JobReader {
                 .flatMap(this::toRefusedGroupRuns)
                 .ifPresent(groups::add);
         JobSnapshot job = readSnapshot(group.key().job(), 1, redactor()).withSeveralChecks(false);
-        return new CheckRuns(job.toCheck(new CheckKey(group.key()), groups), job, new EvaluationClock(now), defaultLimit);
+        return new CheckRuns(
+                job.toCheck(new CheckKey(group.key()), groups), job, new EvaluationClock(now), defaultLimit);
     }
 
     private JobSnapshot readSnapshot(String job, int storedGroups, Redactor redactor) {

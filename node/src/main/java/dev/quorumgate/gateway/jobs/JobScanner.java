@@ -1,9 +1,9 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.gateway.jobs.policy.JobPolicy;
-import java.util.Objects;
 import dev.quorumgate.common.tree.Leaf;
+import dev.quorumgate.gateway.jobs.groups.GroupPolicy;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.gateway.jobs.policy.JobPolicyFactory;
 import dev.quorumgate.gateway.jobs.policy.OverduePrefilter;
 import dev.quorumgate.gateway.schedule.Deadline;
@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -162,16 +163,11 @@ final class JobScanner {
         return known.seconds > now.getEpochSecond();
     }
 
-    private void visitScannedJob(
-            @Nullable ScannedJob scanned, Map<String, Boolean> doubtfulJobs, Visitor visitor) {
+    private void visitScannedJob(@Nullable ScannedJob scanned, Map<String, Boolean> doubtfulJobs, Visitor visitor) {
         if (scanned != null) {
             String job = scanned.name;
             visitor.visit(
-                    job,
-                    doubtfulJobs.remove(job) == null
-                            ? scanned.findHealthyState()
-                            : null,
-                    scanned.lastRunNanos);
+                    job, doubtfulJobs.remove(job) == null ? scanned.findHealthyState() : null, scanned.lastRunNanos);
         }
     }
 

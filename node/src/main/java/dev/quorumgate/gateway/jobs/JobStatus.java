@@ -7,7 +7,6 @@ import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.metrics.model.GroupingKey;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.jobs.groups.GroupRuns;
+import dev.quorumgate.gateway.jobs.groups.RunResult;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import java.time.Instant;
 import java.util.List;

@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.gateway.jobs.groups.GroupRuns;
+import dev.quorumgate.gateway.jobs.groups.JobSnapshot;
 import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.gateway.schedule.IntervalSchedule;
@@ -11,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+
 /**
  * The runs that a job's learned interval expects from the checks without a declared schedule. Any of them can deliver
  * the job's next run. One check can also become overdue while the others keep running.
@@ -32,9 +35,7 @@ final class LearnedRuns {
                             && (check.check().hasGroupWith(GroupRuns.Presence.STORED)
                                     || !check.clock().hasReached(forgottenSeconds))
                     ? Optional.of(new Silence(
-                            check.historySpan(),
-                            Duration.ofSeconds(check.longestGapSeconds()),
-                            deadline.getAsLong()))
+                            check.historySpan(), Duration.ofSeconds(check.longestGapSeconds()), deadline.getAsLong()))
                     : Optional.empty();
         }
     }

@@ -1,15 +1,14 @@
 package dev.quorumgate.gateway.jobs;
 
-import java.util.Collection;
-import java.util.function.Supplier;
-import java.util.stream.Stream;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.runs.PushHistory;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Marks a run in a job's timeline as missed if some of the job's checks did not take part in it. Times are Unix
@@ -37,12 +36,14 @@ final class MissedRuns {
         return runs.stream()
                 .map(run -> {
                     long time = run.time().getEpochSecond();
-                    Supplier<Stream<OverdueCheck>> lacking = () -> overdue.stream().filter(each -> time >= each.from);
+                    Supplier<Stream<OverdueCheck>> lacking =
+                            () -> overdue.stream().filter(each -> time >= each.from);
                     List<GroupingKey> skipping = skipped.stream()
                             .filter(each -> time >= each.from && time < each.until)
                             .map(SkippedPeriod::check)
                             .toList();
-                    long count = run.result() == PastRun.Result.OK ? lacking.get().count() + skipping.size() : 0;
+                    long count =
+                            run.result() == PastRun.Result.OK ? lacking.get().count() + skipping.size() : 0;
                     return count == 0
                             ? run
                             : PastRun.missed(

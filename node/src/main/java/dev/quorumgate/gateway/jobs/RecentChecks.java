@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+
 /** Selects the checks whose runs a job's timeline and its table of runs show. */
 record RecentChecks(JobEvaluation evaluation) {
     private static final int LATEST_MAX = 100;
@@ -53,7 +54,9 @@ record RecentChecks(JobEvaluation evaluation) {
         int runs = 1;
         for (int i = 0; i < latestFirst.size(); i++) {
             boolean isEarlierRun = i > 0
-                    && latestFirst.get(i - 1).lastRunNanos() - latestFirst.get(i).lastRunNanos() >= periodNanos;
+                    && latestFirst.get(i - 1).lastRunNanos()
+                                    - latestFirst.get(i).lastRunNanos()
+                            >= periodNanos;
             runs += isEarlierRun ? 1 : 0;
             if (i < FEW || (isEarlierRun && runs <= RunTimeline.LENGTH)) {
                 selected.add(latestFirst.get(i));

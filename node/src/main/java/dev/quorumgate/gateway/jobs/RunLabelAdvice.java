@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+
 /**
  * The one list of {@code run_labels} that would end all of a job's problems that changing labels explain. Its alerts, its
  * page and the CLI all give this list.
@@ -59,7 +60,9 @@ record RunLabelAdvice(JobEvaluation evaluation, List<String> names, List<AlertPr
         return Optional.of(new Job.Advice(
                 "This job has since run with another " + String.join(" and ", names)
                         + ". If those runs did the same work, for example as reruns or in an agent pool, set run_labels to merge their checks."
-                        + (hasRule ? " A rule already sets run_labels, so change that rule, or put this one before it." : ""),
+                        + (hasRule
+                                ? " A rule already sets run_labels, so change that rule, or put this one before it."
+                                : ""),
                 evaluation.snapshot().runCounters().hasPinged() && !hasRule
                         ? "run_labels=" + String.join(",", names)
                         : "",

@@ -1,21 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
-import dev.quorumgate.common.text.Quantities;
-import dev.quorumgate.gateway.checks.RuleYamlWriter;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
-import dev.quorumgate.gateway.jobs.model.Job;
-import dev.quorumgate.gateway.jobs.policy.CheckKey;
-import dev.quorumgate.gateway.schedule.IntervalSchedule;
-import dev.quorumgate.gateway.schedule.Schedule;
-import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.state.runs.PushHistory;
-import dev.quorumgate.state.select.GroupSelector;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Explains to users why a check is in its state, and what will clear the state. The messages

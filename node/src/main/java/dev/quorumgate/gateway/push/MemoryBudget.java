@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.push;
 
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.HeapBudgets;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import java.util.ArrayDeque;
@@ -86,9 +87,9 @@ public final class MemoryBudget {
             if (targetBytes > requestBytesMax) {
                 throw new RequestException(
                         RefusalReason.TOO_LARGE,
-                        "the request may need more than the " + requestBytesMax
-                                + " bytes of memory that this node allows per request; push less at a time, or give the node more memory ("
-                                + Alarm.HEAP_SETTING + ")");
+                        Reason.of(
+                                "the request may need more than the %s bytes of memory that this node allows per request; push less at a time, or give the node more memory (%s)",
+                                requestBytesMax, Reason.of(Alarm.HEAP_SETTING)));
             }
             if (targetBytes > limit) {
                 checkFreeHeap(targetBytes);

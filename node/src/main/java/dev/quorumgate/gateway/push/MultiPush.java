@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.push;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
@@ -76,10 +77,10 @@ final class MultiPush {
     }
 
     private static RequestException toRequestException(GroupingKey key, Outcome.Rejected rejected) {
-        String context = "; this is push " + rejected.position() + " of the request, to " + key
-                + ", and none of its pushes was stored";
-        return RequestException.of(
-                        new Outcome.Rejected(rejected.cause(), rejected.reason() + context, rejected.position()))
+        Reason reason = Reason.of(
+                "%s; this is push %s of the request, to %s, and none of its pushes was stored",
+                rejected.reason(), rejected.position(), key);
+        return RequestException.of(new Outcome.Rejected(rejected.cause(), reason, rejected.position()))
                 .withDetail(POSITION_DETAIL, rejected.position())
                 .withGroup(key);
     }

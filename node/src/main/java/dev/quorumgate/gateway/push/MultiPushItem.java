@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.push;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.format.GoQuote;
@@ -50,10 +51,10 @@ public final class MultiPushItem {
         Optional<String> invalidName = findInvalidLabelName(labels.keySet(), rules);
         if (invalidName.isPresent()) {
             throw new RequestException(
-                    RefusalReason.MALFORMED, "improper label name " + GoQuote.quote(invalidName.get()));
+                    RefusalReason.MALFORMED, Reason.of("improper label name %s", GoQuote.quote(invalidName.get())));
         }
         if (labels.getOrDefault(GroupingKey.JOB, "").isEmpty()) {
-            throw new RequestException(RefusalReason.MALFORMED, "job name is required");
+            throw new RequestException(RefusalReason.MALFORMED, Reason.of("job name is required"));
         }
         return new Push(GroupingKey.of(labels), scope, contentType);
     }

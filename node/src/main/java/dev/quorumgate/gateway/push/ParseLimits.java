@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.push;
 
 import com.google.common.base.Utf8;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
@@ -136,10 +137,15 @@ final class ParseLimits {
             if (keyBytes * metrics > labelBytesMax - labelBytes) {
                 throw new RequestException(
                         RefusalReason.TOO_LARGE,
-                        "the grouping labels have " + keyBytes + " bytes, on each of " + metrics + " metrics"
-                                + (labelBytes == 0 ? "" : ", after " + labelBytes + " bytes in the preceding pushes")
-                                + "; the total is limited to " + labelBytesMax
-                                + "; push less at a time, or raise --push.max-body-size");
+                        Reason.of(
+                                "the grouping labels have %s bytes, on each of %s metrics%s; the total is limited to %s; push less at a time, or raise --push.max-body-size",
+                                keyBytes,
+                                metrics,
+                                Reason.ofPublic(
+                                        labelBytes == 0
+                                                ? ""
+                                                : ", after " + labelBytes + " bytes in the preceding pushes"),
+                                labelBytesMax));
             }
             labelBytes += keyBytes * metrics;
             long framingBytes = BYTES_PER_LABEL * (key.labels().size() - 1L); // the parser has charged the job
@@ -158,7 +164,7 @@ final class ParseLimits {
                 } catch (RequestException e) {
                     // An import stops if the cluster is full, but must continue after a group that is too large.
                     throw client.isOperator() && e.reason() == RefusalReason.NO_SPACE
-                            ? new RequestException(RefusalReason.TOO_LARGE, String.valueOf(e.getMessage()))
+                            ? new RequestException(RefusalReason.TOO_LARGE, e.explanation())
                             : e;
                 }
             }

@@ -1,12 +1,12 @@
 package dev.quorumgate.gateway.push;
 
-import dev.quorumgate.state.command.Hint;
-import java.util.Optional;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.parse.PushBody;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.runs.PingHistory;
@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -37,9 +38,9 @@ public record Ping(
         String host,
         String message,
         JobSettings settings,
-        String settingsError,
-        String scheduleError,
-        String failureReason) {
+        Reason settingsError,
+        Reason scheduleError,
+        Reason failureReason) {
     /** Matches terminal color codes, and control characters other than tab and line feed. */
     private static final Pattern UNPRINTABLE = Pattern.compile("\\e\\[[0-9;?]{0,32}[A-Za-z]|[\\p{Cc}&&[^\\t\\n]]");
 

@@ -66,7 +66,7 @@ public final class PushMonitor {
         logger.atDebug()
                 .addKeyValue("request", push.request())
                 .addKeyValue("source", push.source())
-                .addKeyValue("err", push.reason())
+                .addKeyValue("err", push.reason().text())
                 .log("rejected a push");
     }
 
@@ -98,7 +98,7 @@ public final class PushMonitor {
                 refusal.reason(),
                 request.path(),
                 client.idempotencyKey().map(UUID::toString).orElse(""));
-        String cause = refusal.explanation();
+        String cause = refusal.explanation().text();
         Optional<GroupingKey> key = refusal.groupingKey();
         if (key.isPresent() && status < 500) { // an outage is not the job's error
             refusals.countsByJob().record(key.get().job(), reason);

@@ -4,6 +4,7 @@ import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.BodyLimit;
 import dev.quorumgate.gateway.request.Client;
@@ -158,7 +159,9 @@ public final class PushService {
                                 () -> ping.read(decompressBody(client, bytes, body, usage::acquireForBody), forms)))
                         .exceptionallyCompose(failure -> storePingWithoutOutput(client, ping, unwrapRefusal(failure))))
                 .thenCompose(read -> storePing(client, read.ping(), read.output()))
-                .exceptionallyCompose(failure -> redact(client, recordRefusal(client, unwrapRefusal(failure).withGroup(key)))
+                .exceptionallyCompose(failure -> redact(
+                                client,
+                                recordRefusal(client, unwrapRefusal(failure).withGroup(key)))
                         .thenApply(refusal -> {
                             throw refusal;
                         }));
@@ -183,7 +186,8 @@ public final class PushService {
         return storePing(client, ping, "(the output could not be read: " + bodyError.message() + ")")
                 .thenApply(stored -> {
                     throw new RequestException(
-                            bodyError.reason(), "the ping was stored without its output: " + bodyError.message());
+                            bodyError.reason(),
+                            Reason.of("the ping was stored without its output: %s", bodyError.explanation()));
                 });
     }
 
@@ -191,7 +195,7 @@ public final class PushService {
         try {
             PushCommands.checkKey(key, settings.rules());
         } catch (LimitExceededException e) {
-            throw new RequestException(RefusalReason.PUSH_LIMIT, String.valueOf(e.getMessage()));
+            throw new RequestException(RefusalReason.PUSH_LIMIT, e.reason());
         }
     }
 
@@ -267,7 +271,7 @@ public final class PushService {
         } catch (MalformedPushException e) {
             throw toRequestException(e);
         } catch (LimitExceededException e) {
-            throw RequestException.withPushgatewayPrefix(RefusalReason.PUSH_LIMIT, String.valueOf(e.getMessage()));
+            throw RequestException.withPushgatewayPrefix(RefusalReason.PUSH_LIMIT, e.reason());
         }
     }
 
@@ -440,6 +444,6 @@ public final class PushService {
     }
 
     private static RequestException toRequestException(MalformedPushException e) {
-        return new RequestException(RefusalReason.MALFORMED, String.valueOf(e.getMessage()));
+        return new RequestException(RefusalReason.MALFORMED, e.reason());
     }
 }

@@ -5,7 +5,6 @@ import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.common.concurrent.RateLimit;
 import dev.quorumgate.common.concurrent.SuspendAwareInstant;
-import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.request.RefusalReason;
@@ -140,7 +139,7 @@ final class RefusalRecorder {
             return CompletableFuture.completedFuture(result);
         }
         Command.RecordRefusal command = new Command.RecordRefusal(
-                key.get(), Utf16.truncate(refusal.explanation(), REASON_LENGTH_MAX), client.remoteAddress());
+                key.get(), refusal.explanation().truncate(REASON_LENGTH_MAX), client.remoteAddress());
         // This node may not yet have applied a later push that cleared the failure.
         CompletableFuture<Boolean> duplicateCheck = isRecentlyRecorded(reader.latestView(), command)
                 ? reader.readLinearizable().thenApply(view -> isRecentlyRecorded(view, command))
@@ -171,7 +170,7 @@ final class RefusalRecorder {
                         .map(RefusedGroups.Entry::refusal)
                 : group.runs().lastPushFailure();
         return lastFailure
-                .filter(run -> run.detail().equals(command.reason())
+                .filter(run -> run.reason().text().equals(command.reason().text())
                         && Instant.ofEpochSecond(0, run.timeNanos())
                                 .plus(DEDUPLICATION_WINDOW)
                                 .isAfter(Instant.now()))

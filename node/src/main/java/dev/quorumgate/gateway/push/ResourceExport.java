@@ -148,7 +148,7 @@ final class ResourceExport {
         if (refusal.reason().isTemporary()) {
             throw refusal.withGroup(key);
         }
-        return toRefusedResult(refusal.reason(), RefusedPoints.NONE.plus(pointCount, refusal.message()), 0);
+        return toRefusedResult(refusal.reason(), RefusedPoints.NONE.plus(pointCount, refusal.explanation()), 0);
     }
 
     private ExportResult toRefusedResult(RefusalReason reason, RefusedPoints rejectedPoints, long evictedSenderPoints) {
@@ -176,6 +176,6 @@ final class ResourceExport {
     }
 
     private PushResult.Refused createRefusal(RefusalReason reason, RefusedPoints rejectedPoints) {
-        return new PushResult.Refused(new RequestException(reason, rejectedPoints.formatMessage()).withGroup(key));
+        return new PushResult.Refused(new RequestException(reason, rejectedPoints.toReason()).withGroup(key));
     }
 }

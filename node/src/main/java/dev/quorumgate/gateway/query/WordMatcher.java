@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.query;
 
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
+import dev.quorumgate.state.command.ReservedFamilies;
 import dev.quorumgate.state.view.Group;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -50,7 +51,9 @@ final class WordMatcher {
     private static boolean occursInFamilies(String word, Group group) {
         List<String> names = group.familyNames();
         for (String name : names) {
-            if (occursIn(word, name) || occursInSampleName(word, name, group)) {
+            // Every job that pings has these gauges, so a plain word such as "run" must not find them.
+            boolean isSearched = !ReservedFamilies.isSetByGateway(name) || word.indexOf('_') >= 0;
+            if ((isSearched && occursIn(word, name)) || occursInSampleName(word, name, group)) {
                 return true;
             }
         }

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.request;
 
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.HeapBudgets;
+import dev.quorumgate.common.text.Reason;
 
 /**
  * The maximum request body size. A body that is too large to parse is rejected before it uses any memory.
@@ -17,9 +18,9 @@ public record BodyLimit(int bytes, boolean isLimitedByHeap) {
         return isLimitedByHeap
                 ? new RequestException(
                         RefusalReason.TOO_LARGE,
-                        "the body has more than " + bytes
-                                + " bytes, the most that this node can parse with its memory; push less at a time, or give the node more memory ("
-                                + Alarm.HEAP_SETTING + ")")
+                        Reason.of(
+                                "the body has more than %s bytes, the most that this node can parse with its memory; push less at a time, or give the node more memory (%s)",
+                                bytes, Reason.of(Alarm.HEAP_SETTING)))
                 : RequestException.bodyTooLarge(bytes);
     }
 }

@@ -1,8 +1,11 @@
 package dev.quorumgate.gateway.request;
 
+import com.google.common.base.Splitter;
 import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.ShellQuoting;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.ReasonParts;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Permission;
@@ -12,8 +15,8 @@ import dev.quorumgate.state.select.SelectorMatcher;
 import java.util.Optional;
 
 /**
- * Decides what one client sees of the text that failures leave behind. The text is stored complete, and is redacted
- * whenever it is returned, in two independent ways:
+ * Decides what one client sees of a {@link Reason}, and of what else failures leave behind. All of it is stored, and is
+ * redacted whenever it is returned, in two independent ways:
  *
  * <ul>
  *   <li>A client that may not scrape every group does not learn the names or sizes of the others.
@@ -24,11 +27,8 @@ import java.util.Optional;
 public record Redactor(Permissions permissions) {
 
     /** Redacts a rejection for its sender, who may see what it has sent. */
-    public String redactResponse(String reason) {
-        return canReadAllGroups()
-                ? reason
-                : RejectionText.withoutOthers(
-                        reason, key -> permissions.isAllowed(Permission.SCRAPE, key), this::isOwnRule);
+    public Reason redactResponse(Reason reason) {
+        return canReadAllGroups() ? reason : Reason.ofInput(render(reason, /* hasDetails= */ true), "");
     }
 
     public Outcome redactResponse(Outcome outcome) {
@@ -37,11 +37,34 @@ public record Redactor(Permissions permissions) {
                 : outcome;
     }
 
-    /** Redacts the stored reason for a rejected push to a group. */
-    public String redactReason(GroupingKey key, String reason) {
-        return permissions.canReadDetails(key)
-                ? redactResponse(reason)
-                : withoutBody(reason, formatAdvice("list", Optional.of(key)));
+    /** Returns what the client may see of the stored reason for a group's failure, and how to read the rest. */
+    public String redactReason(GroupingKey key, Reason reason) {
+        return renderWithAdvice(reason, permissions.canReadDetails(key), formatAdvice("list", Optional.of(key)));
+    }
+
+    private String renderWithAdvice(Reason reason, boolean hasDetails, String advice) {
+        String text = render(reason, hasDetails);
+        return hasDetails || text.equals(render(reason, /* hasDetails= */ true)) ? text : text + "\n" + advice;
+    }
+
+    /** Leaves out the lines of which nothing is visible. */
+    private String render(Reason reason, boolean hasDetails) {
+        boolean canReadAll = canReadAllGroups();
+        String text = reason.render(part -> switch (part.audience()) {
+            case EVERYBODY -> true;
+            case DETAILS -> hasDetails;
+            case GROUP ->
+                canReadAll
+                        || ReasonParts.groupOf(part)
+                                .filter(key -> permissions.isAllowed(Permission.SCRAPE, key))
+                                .isPresent();
+            case RULE -> canReadAll || isOwnRule(part.subject());
+            case ALL_GROUPS -> canReadAll;
+            case UNKNOWN -> canReadAll && hasDetails;
+        });
+        return hasDetails
+                ? text
+                : String.join("\n", Splitter.on('\n').omitEmptyStrings().split(text));
     }
 
     /** Returns a run's output, or instead says how to read it. */
@@ -56,11 +79,11 @@ public record Redactor(Permissions permissions) {
         return address.isEmpty() || permissions.canReadDetails(key) ? address : "";
     }
 
-    /** Redacts a warning. Only the one about invalid data points quotes a rejected body. */
     public Warning redact(GroupingKey key, Warning warning) {
-        return warning.kind() == Warning.Kind.INVALID && !permissions.canReadDetails(key)
+        return warning.quotesInput()
                 ? new Warning(
-                        warning.kind(), "an export has invalid points (" + formatAdvice("list", Optional.of(key)) + ")")
+                        warning.kind(),
+                        render(warning.detail().orInput("the details are hidden"), permissions.canReadDetails(key)))
                 : warning;
     }
 
@@ -81,7 +104,7 @@ public record Redactor(Permissions permissions) {
                 push.key(),
                 push.isKeyPartial(),
                 push.status(),
-                redactReason(push, hasDetails),
+                Reason.ofPublic(redactReason(push, hasDetails)),
                 push.count()));
     }
 
@@ -94,21 +117,15 @@ public record Redactor(Permissions permissions) {
         if (push.status() == RefusalReason.FORBIDDEN.status()) {
             // The reason names the sender, who can be any other team's user.
             return hasDetails && canReadAllGroups()
-                    ? push.reason()
+                    ? push.reason().text()
                     : "the client may not push here\nFor the details, run: " + formatCommand("refused", push.key());
         }
         // The reason for a failed login, a timeout or an outage quotes nothing that the client has sent.
-        return hasDetails
-                        || push.status() == RefusalReason.UNAUTHORIZED.status()
+        return push.status() == RefusalReason.UNAUTHORIZED.status()
                         || push.status() == RefusalReason.TIMEOUT.status()
                         || push.status() >= RefusalReason.UNAVAILABLE.status()
-                ? redactResponse(push.reason())
-                : withoutBody(push.reason(), formatAdvice("refused", push.key()));
-    }
-
-    private String withoutBody(String reason, String advice) {
-        String remainder = RejectionText.withoutBody(reason);
-        return redactResponse(remainder) + (remainder.equals(reason) ? "" : "\n" + advice);
+                ? push.reason().text()
+                : renderWithAdvice(push.reason(), hasDetails, formatAdvice("refused", push.key()));
     }
 
     private boolean canReadAllGroups() {
@@ -122,8 +139,12 @@ public record Redactor(Permissions permissions) {
                         && permissions.isAllowedForAll(Permission.SCRAPE, rule.selector()));
     }
 
-    private static String formatAdvice(String subcommand, Optional<GroupingKey> key) {
-        return "For the details, log in as a user who may push here, or run: " + formatCommand(subcommand, key);
+    private String formatAdvice(String subcommand, Optional<GroupingKey> key) {
+        return "For the details, " + (permissions.hasNoLogin() ? "" : "log in as a user who may push here, or ")
+                + "run: " + formatCommand(subcommand, key)
+                + (permissions.isOpenGateway()
+                        ? "\nTo show them to everybody, add this line to the rules: access: [{user: '*', may: admin}]"
+                        : "");
     }
 
     private static String formatCommand(String subcommand, Optional<GroupingKey> key) {

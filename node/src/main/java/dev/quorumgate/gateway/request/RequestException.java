@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.request;
 
 import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.select.InvalidParameterException;
@@ -21,7 +22,8 @@ public final class RequestException extends RuntimeException {
     private static final String GROUP_DETAIL = "group";
 
     private final RefusalReason reason;
-    private final String explanation;
+    private final transient Reason explanation;
+    private final boolean hasPushgatewayPrefix;
     private final transient Optional<GroupingKey> key;
     private final boolean isKeyPartial;
     private final transient SortedMap<String, Object> details;
@@ -31,26 +33,43 @@ public final class RequestException extends RuntimeException {
      *
      * @param message the message for the client: the cause, followed by the remedy, without a trailing newline
      */
+    public RequestException(RefusalReason reason, Reason message) {
+        this(reason, message, false, null, Optional.empty(), false, Collections.emptySortedMap());
+    }
+
+    /** Creates a rejection whose whole message is private, which suits requests that others never see. */
     public RequestException(RefusalReason reason, String message) {
         this(reason, message, null);
     }
 
     /** Creates a rejection caused by a failure to append to the Raft log. */
     RequestException(RefusalReason reason, String message, @Nullable Throwable cause) {
-        this(reason, message, message, cause, Optional.empty(), false, Collections.emptySortedMap());
+        this(
+                reason,
+                Reason.ofInput(message, "the request is invalid"),
+                false,
+                cause,
+                Optional.empty(),
+                false,
+                Collections.emptySortedMap());
     }
 
     private RequestException(
             RefusalReason reason,
-            String message,
-            String explanation,
+            Reason explanation,
+            boolean hasPushgatewayPrefix,
             @Nullable Throwable cause,
             Optional<GroupingKey> key,
             boolean isKeyPartial,
             SortedMap<String, Object> details) {
-        super(message, cause, false, false);
+        super(
+                (hasPushgatewayPrefix ? Outcome.Rejected.MESSAGE_PREFIX + ": " : "") + explanation.text(),
+                cause,
+                false,
+                false);
         this.reason = reason;
         this.explanation = explanation;
+        this.hasPushgatewayPrefix = hasPushgatewayPrefix;
         this.key = key;
         this.isKeyPartial = isKeyPartial;
         this.details = details;
@@ -70,11 +89,11 @@ public final class RequestException extends RuntimeException {
     }
 
     /** Creates a push rejection whose message starts with the Pushgateway's error prefix. */
-    public static RequestException withPushgatewayPrefix(RefusalReason reason, String explanation) {
+    public static RequestException withPushgatewayPrefix(RefusalReason reason, Reason explanation) {
         return new RequestException(
                 reason,
-                Outcome.Rejected.MESSAGE_PREFIX + ": " + explanation,
                 explanation,
+                /* hasPushgatewayPrefix= */ true,
                 null,
                 Optional.empty(),
                 false,
@@ -93,23 +112,25 @@ public final class RequestException extends RuntimeException {
     public static RequestException bodyTooLarge(int bytesMax) {
         return new RequestException(
                 RefusalReason.TOO_LARGE,
-                "the body has more than " + bytesMax
-                        + " bytes, before or after decompression; push less at a time, or raise --push.max-body-size");
+                Reason.of(
+                        "the body has more than %s bytes, before or after decompression; push less at a time, or raise --push.max-body-size",
+                        bytesMax));
     }
 
     /** Returns a copy with an additional machine-readable detail, which is a string, an integer or a map of strings. */
     public RequestException withDetail(String name, Object value) {
         SortedMap<String, Object> newDetails = new TreeMap<>(details);
         newDetails.put(name, value);
-        return new RequestException(reason, message(), explanation, getCause(), key, isKeyPartial, newDetails);
+        return new RequestException(
+                reason, explanation, hasPushgatewayPrefix, getCause(), key, isKeyPartial, newDetails);
     }
 
     /** Returns a copy with the message that the sender may see. */
     public RequestException redact(Redactor redactor) {
         return new RequestException(
                 reason,
-                redactor.redactResponse(message()),
                 redactor.redactResponse(explanation),
+                hasPushgatewayPrefix,
                 getCause(),
                 key,
                 isKeyPartial,
@@ -127,7 +148,8 @@ public final class RequestException extends RuntimeException {
      * @param isPartial true if the client may have meant a group with more labels
      */
     public RequestException withIntendedGroup(GroupingKey group, boolean isPartial) {
-        return new RequestException(reason, message(), explanation, getCause(), Optional.of(group), isPartial, details);
+        return new RequestException(
+                reason, explanation, hasPushgatewayPrefix, getCause(), Optional.of(group), isPartial, details);
     }
 
     /** Returns a copy that identifies the affected group by its grouping labels, which may be invalid. */
@@ -160,7 +182,7 @@ public final class RequestException extends RuntimeException {
     }
 
     /** Returns the message without the Pushgateway's error prefix. */
-    public String explanation() {
+    public Reason explanation() {
         return explanation;
     }
 

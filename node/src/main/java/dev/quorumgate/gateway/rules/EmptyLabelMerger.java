@@ -134,7 +134,7 @@ public final class EmptyLabelMerger {
         } else if (seriesHashes.size() == 1 && unmergeableSeries.add(seriesHashes.get(0))) {
             logger.atWarn()
                     .addKeyValue("group", key)
-                    .addKeyValue("err", refusal.get().reason())
+                    .addKeyValue("err", refusal.get().reason().text())
                     .log(
                             "cannot merge a total with an empty label, so Prometheus may show only part of the total; delete that series");
         }

@@ -1,9 +1,7 @@
 package dev.quorumgate.gateway.rules;
 
-import java.util.stream.Collectors;
-import java.util.Set;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
-import dev.quorumgate.gateway.schedule.Cron;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.ScheduleSpec;
@@ -13,7 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -35,10 +35,10 @@ public final class JobSettingsParser {
      * @param scheduleError the part of {@code error} that explains why an attempt to state a schedule failed; empty if
      *     the settings have a schedule, or the ping does not try to state one
      */
-    public record Result(JobSettings settings, String error, String scheduleError) {}
+    public record Result(JobSettings settings, Reason error, Reason scheduleError) {}
 
     private final Map<String, List<String>> parameters;
-    private final List<String> errors = new ArrayList<>();
+    private final List<Reason> errors = new ArrayList<>();
 
     private JobSettingsParser(Map<String, List<String>> parameters) {
         this.parameters = new HashMap<>(parameters);
@@ -61,7 +61,7 @@ public final class JobSettingsParser {
         }
         boolean hasFailedSchedule = schedule.isEmpty() && !errors.isEmpty();
         reportMisspelled("timezone");
-        String scheduleError = hasFailedSchedule ? String.join("; ", errors) : "";
+        Reason scheduleError = hasFailedSchedule ? Reason.join("; ", errors) : Reason.NONE;
         reportMisspelled("grace", "max_duration", "run_labels", "fail_after");
         JobSettings settings = new JobSettings(
                 clearsEarlier,
@@ -77,14 +77,16 @@ public final class JobSettingsParser {
                         JobSettingsParser::parseRunLabels,
                         "up to " + RUN_LABELS_MAX
                                 + " grouping labels other than job, such as instance,build, an empty value if no label changes, or none for automatic grouping"));
-        return new Result(settings, String.join("; ", errors), scheduleError);
+        return new Result(settings, Reason.join("; ", errors), scheduleError);
     }
 
     private void reportMisspelled(String... settings) {
         for (String setting : settings) {
             MisspelledSettings.find(setting, parameters)
-                    .ifPresent(name -> errors.add(
-                            "write " + setting + " instead of " + Utf16.truncate(name.replaceAll("\\s", " "), 50)));
+                    .ifPresent(name -> errors.add(Reason.of(
+                            "write %s instead of %s",
+                            Reason.ofPublic(setting),
+                            Reason.ofPublic(Utf16.truncate(name.replaceAll("\\s", " "), 50)))));
         }
     }
 
@@ -108,13 +110,13 @@ public final class JobSettingsParser {
                 parseDuration("expected_every", "never").map(ScheduleSpec::ofInterval);
         if (!parameters.containsKey("schedule")) {
             if (parameters.containsKey("timezone") && !clearsEarlier) {
-                errors.add("timezone needs schedule in the same ping");
+                errors.add(Reason.of("timezone needs schedule in the same ping"));
             }
             return interval;
         }
         Optional<ScheduleSpec> cron = parseCron();
         if (cron.isPresent() && interval.isPresent()) {
-            errors.add("expected_every is ignored, because the ping has a schedule");
+            errors.add(Reason.of("expected_every is ignored, because the ping has a schedule"));
         }
         return cron.or(() -> interval);
     }
@@ -123,16 +125,17 @@ public final class JobSettingsParser {
         Optional<String> zone = parseParameter("timezone", RuleValueParser::findZoneId, RuleValueParser.EXPECTED_ZONE);
         String text = readParameter("schedule");
         if (text.length() > SCHEDULE_LENGTH_MAX) {
-            errors.add("schedule: expected up to " + SCHEDULE_LENGTH_MAX + " characters");
+            errors.add(Reason.of("schedule: expected up to %s characters", SCHEDULE_LENGTH_MAX));
         } else if (zone.isEmpty()
                 && (parameters.containsKey("timezone")
                         || MisspelledSettings.find("timezone", parameters).isPresent())) {
-            errors.add("schedule is ignored, because its time zone is unknown");
+            errors.add(Reason.of("schedule is ignored, because its time zone is unknown"));
         } else {
             try {
                 return Optional.of(ZonedCronParser.parse(text, zone));
             } catch (IllegalArgumentException e) {
-                errors.add("schedule: " + e.getMessage());
+                // The message quotes at most one field of the schedule, which is public once it is valid.
+                errors.add(Reason.of("schedule: %s", Reason.ofPublic(String.valueOf(e.getMessage()))));
             }
         }
         return Optional.empty();
@@ -153,8 +156,11 @@ public final class JobSettingsParser {
         }
         Optional<T> value = parser.apply(readParameter(name));
         if (value.isEmpty()) {
-            errors.add(name + ": expected " + expected + "; got "
-                    + GoQuote.quote(Utf16.truncate(readParameter(name), 50)));
+            errors.add(Reason.of(
+                    "%s: expected %s; got %s",
+                    Reason.ofPublic(name),
+                    Reason.ofPublic(expected),
+                    GoQuote.quote(Utf16.truncate(readParameter(name), 50))));
         }
         return value;
     }

@@ -1,14 +1,13 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.state.rules.ScheduleSpec;
 import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.common.yaml.YamlMapping;
 import dev.quorumgate.gateway.checks.AlertLabels;
-import dev.quorumgate.gateway.schedule.Cron;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.parse.otlp.OtlpNames;
 import dev.quorumgate.state.rules.FailureCondition;
+import dev.quorumgate.state.rules.ScheduleSpec;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;

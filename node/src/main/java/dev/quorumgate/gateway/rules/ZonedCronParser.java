@@ -39,7 +39,8 @@ final class ZonedCronParser {
         String zone = zones.isEmpty() ? "UTC" : zones.get(0);
         for (String other : zones) {
             if (!ZoneId.of(other).getRules().equals(ZoneId.of(zone).getRules())) {
-                throw new IllegalArgumentException("the time zones " + zone + " and " + other + " conflict; remove one");
+                throw new IllegalArgumentException(
+                        "the time zones " + zone + " and " + other + " conflict; remove one");
             }
         }
         return ScheduleSpec.ofCron(Cron.parse(lines).toString(), zone);

@@ -57,7 +57,7 @@ final class JobMetrics implements MultiCollector {
         GaugeSnapshot.Builder alerts = GaugeSnapshot.builder()
                 .name("quorumgate_job_problem_time_seconds")
                 .help(
-                        "Unix time of each failure and each missed run, with the labels of its check and its rule. A learned interval adds schedule_origin=learned and, by default, severity=info. At most "
+                        "Unix time of each failure and each missed run, with the labels of its check and its rule. A learned interval adds schedule_origin=learned and, for a job without pings, severity=info. At most "
                                 + JobProblems.ALERTS_MAX + " series.");
         for (JobAlert alert : problems.alerts()) {
             Labels.Builder labels = Labels.builder()

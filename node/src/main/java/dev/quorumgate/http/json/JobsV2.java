@@ -276,7 +276,7 @@ public final class JobsV2 {
         json.writeStringProperty("request", push.request());
         MetricJson.writeLabels(json, push.key().map(GroupingKey::labels).orElse(List.of()));
         json.writeNumberProperty("status", push.status());
-        json.writeStringProperty("reason", push.reason());
+        json.writeStringProperty("reason", push.reason().text());
         json.writeNumberProperty("count", push.count());
         json.writeEndObject();
     }

@@ -51,7 +51,9 @@ public final class MultiPushResponse {
                 GroupsV2.writeLabelsAndPath(json, pushes.get(i).key(), nameRules);
                 if (outcome instanceof Outcome.Rejected rejected) {
                     json.writeStringProperty("status", i == rejected.position() ? "rejected" : "not_applied");
-                    json.writeStringProperty("reason", i == rejected.position() ? rejected.reason() : "");
+                    json.writeStringProperty(
+                            "reason",
+                            i == rejected.position() ? rejected.reason().text() : "");
                 } else {
                     json.writeStringProperty("status", "accepted");
                     writeGroupChanges(json, dryRun.before(), dryRun.after(), pushes.get(i));

@@ -40,11 +40,11 @@ public final class TrashV2 {
             json.writeNumberProperty("restored", result.groups());
             json.writeNumberProperty("pushed_again", restore.groupsSuperseded());
             json.writeNumberProperty("skipped", result.skipped());
-            json.writeStringProperty("reason", result.reason());
+            json.writeStringProperty("reason", result.reason().text());
             json.writeNumberProperty("series_restored", restore.series());
             json.writeNumberProperty("series_pushed_again", restore.seriesSuperseded());
             json.writeNumberProperty("series_skipped", restore.seriesSkipped());
-            json.writeStringProperty("series_reason", restore.seriesSkipReason());
+            json.writeStringProperty("series_reason", restore.seriesSkipReason().text());
             writeWarning(json, restore.warning());
             json.writeEndObject();
         });

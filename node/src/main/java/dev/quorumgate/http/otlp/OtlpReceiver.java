@@ -32,7 +32,8 @@ public record OtlpReceiver(PushService service) {
     static ExportMetricsServiceResponse toResponse(ExportResult result) {
         ExportMetricsServiceResponse.Builder response = ExportMetricsServiceResponse.newBuilder();
         if (!result.refusedPoints().isEmpty()) {
-            List<String> lines = new ArrayList<>(List.of(result.refusedPoints().formatMessage()));
+            List<String> lines =
+                    new ArrayList<>(List.of(result.refusedPoints().toReason().text()));
             result.warnings().forEach(warning -> lines.add("warning: " + warning.formatMessage()));
             response.getPartialSuccessBuilder()
                     .setRejectedDataPoints(result.refusedPoints().count())

@@ -87,7 +87,9 @@ final class ListPages {
         String name = readParameter(ctx, "name", "");
         Optional<JobPage> page =
                 JobPage.of(name, readParameter(ctx, "check", ""), parseOffset(ctx), data, layout, nameRules);
-        if (page.isEmpty()) {
+        if (page.isEmpty() && !layout.isUpToDate()) {
+            PageResponse.sendUnconfirmed(ctx, layout, "job");
+        } else if (page.isEmpty()) {
             PageResponse.send(ctx, 404, PageRenderer.renderJobNotFound(layout, name));
         } else if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(page.get()))) {
             PageResponse.send(ctx, 200, PageRenderer.renderJob(layout, page.get()));

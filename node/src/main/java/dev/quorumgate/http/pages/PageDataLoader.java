@@ -202,6 +202,7 @@ public final class PageDataLoader {
                 loaded.data.now(),
                 notices,
                 Requests.permissions(ctx, loaded.stateView()),
+                loaded.isUpToDate(),
                 Grant.isIdentified(Requests.userNames(ctx)),
                 Requests.userNames(ctx).equals(Grant.UNAUTHENTICATED));
     }

@@ -3,6 +3,7 @@ package dev.quorumgate.http.pages;
 import dev.quorumgate.gateway.scrape.Compression;
 import dev.quorumgate.http.pages.view.PageData;
 import dev.quorumgate.http.pages.view.PageLayout;
+import dev.quorumgate.http.pages.view.PageRenderer;
 import dev.quorumgate.http.scrape.AcceptEncoding;
 import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.Requests;
@@ -94,5 +95,16 @@ final class PageResponse {
         }
         PlainResponse.sendEmpty(ctx, 304);
         return true;
+    }
+
+    /** Answers for a job or group that this node lacks while it is not up to date, and which may well exist. */
+    static void sendUnconfirmed(Context ctx, PageLayout layout, String noun) throws IOException {
+        send(
+                ctx,
+                503,
+                PageRenderer.renderNotFound(
+                        layout,
+                        "Not available yet",
+                        "This node is not up to date, so it cannot tell whether this " + noun + " exists."));
     }
 }

@@ -2,6 +2,7 @@ package dev.quorumgate.http.push;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Utf8;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.RequestPath;
@@ -107,8 +108,9 @@ public final class GroupingKeyPath {
     private static RequestException tooManyLabelsError(int count) {
         return new RequestException(
                 RefusalReason.MALFORMED,
-                "too many grouping labels: " + count + ", the limit is " + GroupingKey.LABELS_MAX
-                        + "\nput labels whose value differs between series on the metrics instead");
+                Reason.of(
+                        "too many grouping labels: %s, the limit is %s\nput labels whose value differs between series on the metrics instead",
+                        count, GroupingKey.LABELS_MAX));
     }
 
     /** Adds the readable labels of a path to its rejection, so that the job's owners find it among the refused pushes. */
@@ -148,7 +150,7 @@ public final class GroupingKeyPath {
         parseLabelPairsInto(labels);
         if (job.isEmpty()) {
             throw new RequestException(
-                    RefusalReason.MALFORMED, "job name is required\nthe value of job must not be empty");
+                    RefusalReason.MALFORMED, Reason.of("job name is required\nthe value of job must not be empty"));
         }
         labels.put(GroupingKey.JOB, job); // overrides any pair named job
         if (labels.size() > GroupingKey.LABELS_MAX) {
@@ -174,8 +176,9 @@ public final class GroupingKeyPath {
         if (pairs.size() % 2 != 0) {
             throw new RequestException(
                     RefusalReason.MALFORMED,
-                    "odd number of components in label string " + quoteLabelPairs()
-                            + (hasEmptyComponent ? EMPTY_VALUE_ADVICE : PAIRS_ADVICE));
+                    Reason.of(
+                            "odd number of components in label string %s%s",
+                            quoteLabelPairs(), Reason.ofPublic(hasEmptyComponent ? EMPTY_VALUE_ADVICE : PAIRS_ADVICE)));
         }
         for (int i = 0; i < pairs.size(); i += 2) {
             String component = pairs.get(i);
@@ -186,8 +189,9 @@ public final class GroupingKeyPath {
             if (name.isEmpty()) {
                 throw new RequestException(
                         RefusalReason.MALFORMED,
-                        "improper label name " + quote(rawName)
-                                + (hasEmptyComponent ? EMPTY_VALUE_ADVICE : NAME_ADVICE));
+                        Reason.of(
+                                "improper label name %s%s",
+                                quote(rawName), Reason.ofPublic(hasEmptyComponent ? EMPTY_VALUE_ADVICE : NAME_ADVICE)));
             }
             labels.put(
                     name.get(),
@@ -199,7 +203,8 @@ public final class GroupingKeyPath {
         }
         if (hasEmptyComponent) {
             throw new RequestException(
-                    RefusalReason.MALFORMED, "improper label string " + quoteLabelPairs() + EMPTY_VALUE_ADVICE);
+                    RefusalReason.MALFORMED,
+                    Reason.of("improper label string %s" + EMPTY_VALUE_ADVICE, quoteLabelPairs()));
         }
     }
 
@@ -234,9 +239,11 @@ public final class GroupingKeyPath {
         if (validLength < end || digits.length() % 4 == 1) {
             throw new RequestException(
                     RefusalReason.MALFORMED,
-                    "invalid base64 encoding "
-                            + errorContext.apply(decodeValidBase64(digits.substring(0, digits.length() / 4 * 4)))
-                            + ": illegal base64 data at input byte " + Math.min(validLength, end - 1) + BASE64_ADVICE);
+                    Reason.of(
+                            "invalid base64 encoding %s: illegal base64 data at input byte %s%s",
+                            errorContext.apply(decodeValidBase64(digits.substring(0, digits.length() / 4 * 4))),
+                            Math.min(validLength, end - 1),
+                            Reason.ofPublic(BASE64_ADVICE)));
         }
         return decodeValidBase64(digits);
     }
@@ -259,8 +266,9 @@ public final class GroupingKeyPath {
         if (text.isEmpty()) {
             throw new RequestException(
                     RefusalReason.MALFORMED,
-                    "invalid UTF-8 in value of label \"" + name + "\": " + quote(bytes)
-                            + "\nlabel values are UTF-8, percent-encoded or in base64");
+                    Reason.of(
+                            "invalid UTF-8 in value of label \"%s\": %s\nlabel values are UTF-8, percent-encoded or in base64",
+                            name, quote(bytes)));
         }
         return text.get();
     }

@@ -1,5 +1,6 @@
 package dev.quorumgate.http.push;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.push.DryRun;
 import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
@@ -72,7 +73,8 @@ public final class MultiPushHandler implements Handler {
 
     private static RequestException unsupportedTypeError() {
         return new RequestException(
-                RefusalReason.UNSUPPORTED_TYPE, "expected Content-Type: application/json; see /api/v2/openapi.json");
+                RefusalReason.UNSUPPORTED_TYPE,
+                Reason.of("expected Content-Type: application/json; see /api/v2/openapi.json"));
     }
 
     private static boolean hasJsonContentType(Context ctx) {

@@ -1,24 +1,23 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.state.rules.JobSettings;
-import dev.quorumgate.metrics.model.GroupingKey;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import dev.quorumgate.gateway.push.Ping;
-import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.RequestBodies;
 import dev.quorumgate.http.server.Requests;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.runs.PingHistory;
 import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.Header;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Handles {@code /ping/job/JOB{/NAME/VALUE}[/start|/fail|/log|/CODE]}, which reports a run, and the
@@ -70,7 +69,8 @@ public final class PingHandler implements Handler {
     /** Returns a warning if the ping's effect may not be what the sender intended. */
     private static Optional<String> findWarning(Ping ping) {
         if (!ping.failureReason().isEmpty()) {
-            return Optional.of("this ping counts as a failure: " + ping.failureReason());
+            return Optional.of(
+                    "this ping counts as a failure: " + ping.failureReason().text());
         }
         GroupingKey key = ping.key();
         return ping.settings()

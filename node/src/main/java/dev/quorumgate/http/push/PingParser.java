@@ -43,8 +43,8 @@ record PingParser(GroupingKey key, PingQuery url) {
                 Utf16.truncate(ControlCharacters.escape(host), HOST_LENGTH_MAX),
                 firstValue(query, "msg"),
                 parsed.settings(),
-                ControlCharacters.escape(parsed.error()),
-                ControlCharacters.escape(parsed.scheduleError()),
+                parsed.error().map(ControlCharacters::escape),
+                parsed.scheduleError().map(ControlCharacters::escape),
                 result.reason());
     }
 

@@ -1,7 +1,8 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.gateway.checks.ResultWords;
 import com.google.common.hash.Hashing;
+import dev.quorumgate.common.text.Reason;
+import dev.quorumgate.gateway.checks.ResultWords;
 import dev.quorumgate.gateway.request.PingKeys;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
@@ -59,7 +60,8 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
         } else {
             throw new RequestException(
                     RefusalReason.MALFORMED,
-                    "job name is required\na ping goes to /ping/job/JOB, or as in Healthchecks to /ping/UUID or /ping/KEY/SLUG, where KEY has 22 characters");
+                    Reason.of(
+                            "job name is required\na ping goes to /ping/job/JOB, or as in Healthchecks to /ping/UUID or /ping/KEY/SLUG, where KEY has 22 characters"));
         }
         return segments;
     }
@@ -92,7 +94,8 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
             case "s" -> Optional.empty();
             case "state", "success" ->
                 ResultParameter.parse(name, value, text)
-                        .filter(state -> state.isReadable() && !PingResult.NUMBER.matcher(value).matches());
+                        .filter(state -> state.isReadable()
+                                && !PingResult.NUMBER.matcher(value).matches());
             default -> ResultParameter.parse(name, value, text);
         };
         if (result.isPresent()) {
@@ -100,7 +103,8 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
             return result;
         }
         // runitor always ends its path with the result.
-        boolean precedesResult = (ResultWords.mayBeHostName(name) && !name.contains("@")) || userAgent.startsWith("runitor");
+        boolean precedesResult =
+                (ResultWords.mayBeHostName(name) && !name.contains("@")) || userAgent.startsWith("runitor");
         return ResultWords.isMisplacedSuffix(value) || (precedesResult && PingResult.looksLikeFailure(value))
                 ? Optional.of(PingResult.misplaced(text))
                 : Optional.empty();

@@ -1,15 +1,15 @@
 package dev.quorumgate.http.push;
 
-import java.util.stream.Stream;
-import java.util.TreeMap;
 import com.google.common.base.Splitter;
 import dev.quorumgate.http.server.QueryString;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The parameters and the result in a ping's query string. Some clients append their suffix and their own query to a URL
@@ -77,15 +77,19 @@ record PingQuery(Map<String, List<String>> parameters, Optional<PingResult> resu
     PingQuery plus(PingQuery other) {
         Map<String, List<String>> all = new TreeMap<>(parameters);
         other.parameters.forEach((name, values) -> all.merge(
-                name, values, (first, second) -> Stream.concat(first.stream(), second.stream()).toList()));
+                name,
+                values,
+                (first, second) ->
+                        Stream.concat(first.stream(), second.stream()).toList()));
         return new PingQuery(all, result.or(other::result));
     }
 
     private static List<PingResult> findResults(Map<String, List<String>> parameters, boolean followsSuffix) {
         List<PingResult> results = new ArrayList<>();
-        parameters.forEach((name, values) -> values.forEach(value -> ResultParameter.parse(name, value, name + "=" + value)
-                .filter(result -> !followsSuffix || isClearFailure(name, value, result))
-                .ifPresent(results::add)));
+        parameters.forEach((name, values) ->
+                values.forEach(value -> ResultParameter.parse(name, value, name + "=" + value)
+                        .filter(result -> !followsSuffix || isClearFailure(name, value, result))
+                        .ifPresent(results::add)));
         // Uptime Kuma has no start, so borgmatic reports one as "up", and names it in the message.
         if (!followsSuffix
                 && parameters.getOrDefault("status", List.of()).contains("up")

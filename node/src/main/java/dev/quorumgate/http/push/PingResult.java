@@ -1,13 +1,11 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.gateway.checks.ResultWords;
-import java.util.HashMap;
-import java.util.Map;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.checks.ResultWords;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.state.command.Command;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -18,7 +16,7 @@ import java.util.regex.Pattern;
  *
  * @param reason why an unreadable result counts as a failure, and how to write it; empty for any other result
  */
-record PingResult(Command.Signal signal, int exitCode, String reason) {
+record PingResult(Command.Signal signal, int exitCode, Reason reason) {
     static final PingResult SUCCESS = new PingResult(Command.Signal.EXIT, 0);
     static final PingResult START = new PingResult(Command.Signal.START, 0);
 
@@ -38,23 +36,24 @@ record PingResult(Command.Signal signal, int exitCode, String reason) {
     private static final int SIGNAL_EXIT_CODE_BASE = 128;
 
     private PingResult(Command.Signal signal, int exitCode) {
-        this(signal, exitCode, "");
+        this(signal, exitCode, Reason.NONE);
     }
 
-    private static PingResult failure(String reason) {
-        return new PingResult(Command.Signal.FAIL, 0, Utf16.truncate(reason, REASON_LENGTH_MAX));
+    private static PingResult failure(Reason reason) {
+        return new PingResult(Command.Signal.FAIL, 0, reason.truncate(REASON_LENGTH_MAX));
     }
 
     static PingResult unreadable(String text) {
-        return failure("cannot read the result " + quote(text)
-                + "; end the path, before any query, in /0 for a success, or in /fail or the exit code");
+        return failure(Reason.of(
+                "cannot read the result %s; instead, end the path in /0 for a success, or in /fail or the exit code. Send a run's ID as ?rid=ID, and a label as /NAME/VALUE",
+                quote(text)));
     }
 
     /** Returns the failure for a last label that may be meant as a result. */
     static PingResult misplaced(String text) {
-        return failure(
-                "the path ends in " + quote(text)
-                        + ", which may be a label or a result; write /NAME/VALUE for each label, and then /start, /0, /fail or the exit code");
+        return failure(Reason.of(
+                "the path ends in %s, which may be a label or a result; write /NAME/VALUE for each label, and then /start, /0, /fail or the exit code",
+                quote(text)));
     }
 
     private static String quote(String text) {
@@ -73,8 +72,7 @@ record PingResult(Command.Signal signal, int exitCode, String reason) {
     /** Returns whether text that may be part of a label or parameter would report a failure as a suffix. */
     static boolean looksLikeFailure(String text) {
         return parseSuffix(text).filter(PingResult::isFailure).isPresent()
-                && (!NUMBER.matcher(text.strip()).matches()
-                        || ResultWords.isLikelyExitCode(text));
+                && (!NUMBER.matcher(text.strip()).matches() || ResultWords.isLikelyExitCode(text));
     }
 
     /** Parses only the suffixes that Healthchecks clients append, for places where other words are likely data. */

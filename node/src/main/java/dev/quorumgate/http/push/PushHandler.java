@@ -1,5 +1,6 @@
 package dev.quorumgate.http.push;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.push.Push;
 import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
@@ -76,7 +77,8 @@ public final class PushHandler {
                 && OtlpResponse.encodingOf(ctx).isPresent()) {
             throw new RequestException(
                             RefusalReason.MALFORMED,
-                            "this is a path for pushes; OTEL_EXPORTER_OTLP_ENDPOINT must be the gateway's base URL, and OTEL_SERVICE_NAME sets the job")
+                            Reason.of(
+                                    "this is a path for pushes; OTEL_EXPORTER_OTLP_ENDPOINT must be the gateway's base URL, and OTEL_SERVICE_NAME sets the job"))
                     .withGroup(key);
         }
         return key;

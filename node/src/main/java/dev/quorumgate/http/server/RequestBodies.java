@@ -1,6 +1,7 @@
 package dev.quorumgate.http.server;
 
 import dev.quorumgate.common.concurrent.Futures;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.push.RawBody;
 import dev.quorumgate.gateway.request.BodyLimit;
 import dev.quorumgate.gateway.request.RefusalReason;
@@ -433,7 +434,7 @@ public final class RequestBodies {
                 ? timeoutError()
                 : new RequestException(
                         RefusalReason.MALFORMED,
-                        "unexpected EOF: the body ended before the announced length, or its chunks are malformed;"
-                                + " nothing was stored");
+                        Reason.of(
+                                "unexpected EOF: the body ended before the announced length, or its chunks are malformed; nothing was stored"));
     }
 }

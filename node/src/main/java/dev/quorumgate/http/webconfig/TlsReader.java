@@ -1,5 +1,7 @@
 package dev.quorumgate.http.webconfig;
 
+import com.google.common.base.Splitter;
+import dev.quorumgate.common.text.SpellingSuggestions;
 import dev.quorumgate.common.text.ValidationErrors;
 import dev.quorumgate.common.yaml.SourcePosition;
 import dev.quorumgate.common.yaml.YamlMapping;
@@ -24,6 +26,15 @@ record TlsReader(YamlMapping section, ValidationErrors<SourcePosition> errors) {
      */
     private static final SortedMap<String, String> PROTOCOLS =
             new TreeMap<>(Map.of("TLS12", "TLSv1.2", "TLS13", "TLSv1.3"));
+
+    /** Returns whether a file tries to set {@code client_allowed_sans}, even if it is misspelled or not valid YAML. */
+    static boolean mentionsAllowedNames(String file) {
+        return Splitter.onPattern("(?m)(?<!\\S)#.*$|[^\\w-]")
+                .omitEmptyStrings()
+                .splitToStream(file)
+                .anyMatch(word ->
+                        word.contains("allowed_san") || SpellingSuggestions.isNear(word, "client_allowed_sans", 3));
+    }
 
     /**
      * Returns the TLS configuration, or empty if the section is empty. A missing certificate or key also gives an empty

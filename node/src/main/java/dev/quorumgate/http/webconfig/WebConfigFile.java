@@ -57,7 +57,7 @@ public final class WebConfigFile implements Closeable {
         WebConfigFile configFile = new WebConfigFile(file);
         if (file.isPresent()) {
             ValidationErrors<SourcePosition> errors = new ValidationErrors<>();
-            WebConfig config = configFile.loadConfig(file.get(), errors);
+            WebConfig config = configFile.parseConfig(configFile.readFile(file.get(), errors), file.get(), errors);
             Optional<TlsMaterial> material = configFile.loadTlsMaterial(config, errors);
             if (!errors.isEmpty()) {
                 throw new InvalidWebConfigException(errors.errors());
@@ -112,7 +112,8 @@ public final class WebConfigFile implements Closeable {
         Path path = file.orElseThrow();
         State previous = state;
         ValidationErrors<SourcePosition> errors = new ValidationErrors<>();
-        WebConfig config = loadConfig(path, errors);
+        String text = readFile(path, errors);
+        WebConfig config = parseConfig(text, path, errors);
         // A truncated file is often still valid, and must not disable authentication.
         if (!previous.config().passwords().isEmpty() && config.passwords().isEmpty() && errors.isEmpty()) {
             errors.add(
@@ -121,8 +122,7 @@ public final class WebConfigFile implements Closeable {
         }
         if (!errors.isEmpty()) {
             // The file may be an attempt to add the first user, or to restrict client certificates.
-            boolean concernsNames = errors.toString().contains("client_allowed_sans");
-            state = new State(previous.config().lockIfOpen(concernsNames), previous.tls());
+            state = new State(previous.config().lockIfOpen(TlsReader.mentionsAllowedNames(text)), previous.tls());
             reloadError = formatErrors(errors, state);
             logger.error(
                     "the web configuration is invalid; the node {}: {}",
@@ -199,19 +199,22 @@ public final class WebConfigFile implements Closeable {
         }
     }
 
-    private WebConfig loadConfig(Path path, ValidationErrors<SourcePosition> errors) {
+    private String readFile(Path path, ValidationErrors<SourcePosition> errors) {
         watcher.watch(List.of(path));
         try {
-            String text = BoundedFileReader.readText(path);
-            // Many programs empty a file before they write it, which must not unlock the node.
-            if (text.isBlank() && state.config().isLocked()) {
-                errors.add(SourcePosition.startOf(path), "the file is empty; to run without authentication, write {}");
-            }
-            return WebConfigReader.read(text, path, errors);
+            return BoundedFileReader.readText(path);
         } catch (IOException e) {
             errors.add(SourcePosition.startOf(path), String.valueOf(e.getMessage()));
-            return WebConfig.NONE;
+            return "{}";
         }
+    }
+
+    private WebConfig parseConfig(String text, Path path, ValidationErrors<SourcePosition> errors) {
+        // Many programs empty a file before they write it, which must not unlock the node.
+        if (text.isBlank() && state.config().isLocked()) {
+            errors.add(SourcePosition.startOf(path), "the file is empty; to run without authentication, write {}");
+        }
+        return WebConfigReader.read(text, path, errors);
     }
 
     /**

@@ -1,5 +1,9 @@
 package dev.quorumgate.metrics.format;
 
+import com.google.errorprone.annotations.CompileTimeConstant;
+import dev.quorumgate.common.text.Reason;
+import java.util.List;
+
 /**
  * Thrown if a push body is malformed. This is an expected outcome rather than a bug, so the exception has no stack
  * trace.
@@ -7,37 +11,34 @@ package dev.quorumgate.metrics.format;
 public final class MalformedPushException extends Exception {
     private static final long serialVersionUID = 1L;
 
+    private final transient Reason reason;
+
     /**
      * Creates an exception whose message is sent to the client.
      *
-     * @param message the response body, without the trailing newline
+     * @param lines the error, in the Pushgateway's wording where possible, and then its position and the remedy; empty
+     *     lines are omitted
      */
-    public MalformedPushException(String message) {
-        super(message, null, false, false);
+    public MalformedPushException(Reason... lines) {
+        super(null, null, false, false);
+        this.reason = Reason.join("\n", List.of(lines));
     }
 
-    /**
-     * Creates an exception with a multi-line message.
-     *
-     * @param message the first line, in the Pushgateway's wording where possible
-     * @param details further lines, with the position of the error and the remedy; empty lines are omitted
-     */
-    public MalformedPushException(String message, String... details) {
-        this(joinLines(message, details));
+    public MalformedPushException(@CompileTimeConstant String message, @CompileTimeConstant String remedy) {
+        this(Reason.ofPublic(message), Reason.ofPublic(remedy));
     }
 
     /** Returns a copy of this exception with a line appended to the message. */
-    public MalformedPushException withDetail(String detail) {
-        return new MalformedPushException(String.valueOf(getMessage()), detail);
+    public MalformedPushException withDetail(Reason detail) {
+        return new MalformedPushException(reason, detail);
     }
 
-    private static String joinLines(String message, String... details) {
-        StringBuilder text = new StringBuilder(message);
-        for (String detail : details) {
-            if (!detail.isEmpty()) {
-                text.append('\n').append(detail);
-            }
-        }
-        return text.toString();
+    public Reason reason() {
+        return reason;
+    }
+
+    @Override
+    public String getMessage() {
+        return reason.text();
     }
 }

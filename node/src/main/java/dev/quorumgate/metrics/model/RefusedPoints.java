@@ -1,7 +1,9 @@
 package dev.quorumgate.metrics.model;
 
-import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.common.text.Reason;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -9,23 +11,26 @@ import java.util.stream.Stream;
  *
  * @param reasons the first few distinct rejection reasons
  */
-public record RefusedPoints(long count, List<String> reasons) {
+public record RefusedPoints(long count, List<Reason> reasons) {
     public static final RefusedPoints NONE = new RefusedPoints(0, List.of());
 
     private static final int REASONS_MAX = 3;
     private static final int REASON_LENGTH_MAX = 600;
 
-    public RefusedPoints plus(long points, String reason) {
-        return plus(new RefusedPoints(points, List.of(Utf16.truncate(reason, REASON_LENGTH_MAX))));
+    public RefusedPoints plus(long points, Reason reason) {
+        return points == 0 || reasons.size() == REASONS_MAX
+                ? new RefusedPoints(count + points, reasons)
+                : plus(new RefusedPoints(points, List.of(reason.truncate(REASON_LENGTH_MAX))));
     }
 
     public RefusedPoints plus(RefusedPoints other) {
+        Set<String> texts = new HashSet<>();
         return other.count == 0
                 ? this
                 : new RefusedPoints(
                         count + other.count,
                         Stream.concat(reasons.stream(), other.reasons.stream())
-                                .distinct()
+                                .filter(reason -> texts.add(reason.text()))
                                 .limit(REASONS_MAX)
                                 .toList());
     }
@@ -35,7 +40,9 @@ public record RefusedPoints(long count, List<String> reasons) {
     }
 
     /** Returns the error message for the sender, with the number of rejected points and the reasons. */
-    public String formatMessage() {
-        return count + (count == 1 ? " point was" : " points were") + " not stored: " + String.join("\n", reasons);
+    public Reason toReason() {
+        return Reason.of(
+                "%s %s not stored: %s",
+                count, Reason.ofPublic(count == 1 ? "point was" : "points were"), Reason.join("\n", reasons));
     }
 }

@@ -1,6 +1,6 @@
 package dev.quorumgate.metrics.model;
 
-import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.common.text.Reason;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
@@ -11,9 +11,10 @@ import java.util.stream.Stream;
  * A warning that a job's data was probably not handled as its sender intended. It is returned to the sender and shown
  * on the job page, but does not count as a failure.
  *
- * @param subject the affected metric name or another detail; may be empty
+ * @param detail the affected metric name, or for a kind that {@linkplain #quotesInput quotes input}, the mistake; may
+ *     be empty
  */
-public record Warning(Kind kind, String subject) {
+public record Warning(Kind kind, Reason detail) {
     private static final int SUBJECT_LENGTH_MAX = 300;
 
     /** The cause of a warning. The constant names are persisted in the Raft log and the store. */
@@ -63,7 +64,19 @@ public record Warning(Kind kind, String subject) {
     }
 
     public Warning {
-        subject = Utf16.truncate(subject, SUBJECT_LENGTH_MAX);
+        detail = detail.truncate(SUBJECT_LENGTH_MAX);
+    }
+
+    public Warning(Kind kind, String metric) {
+        this(kind, new Reason(metric));
+    }
+
+    public String subject() {
+        return detail.text();
+    }
+
+    public boolean quotesInput() {
+        return kind == Kind.INVALID || kind == Kind.SETTINGS || kind == Kind.SCHEDULE;
     }
 
     /** Merges two collections, keeping the first warning of each kind. */
@@ -79,10 +92,6 @@ public record Warning(Kind kind, String subject) {
 
     /** Returns the human-readable message, with the cause and the remedy. */
     public String formatMessage() {
-        return subject.isEmpty()
-                ? kind.message
-                : subject
-                        + (kind == Kind.INVALID || kind == Kind.SETTINGS || kind == Kind.SCHEDULE ? "; " : ": ")
-                        + kind.message;
+        return detail.isEmpty() ? kind.message : subject() + (quotesInput() ? "; " : ": ") + kind.message;
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.BodyTooLargeException;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import java.nio.BufferUnderflowException;
@@ -122,6 +123,7 @@ final class GzipDecoder {
         } catch (DataFormatException e) {
             // reported below
         }
-        throw new MalformedPushException("flate: corrupt input before offset " + inflater.getBytesRead(), CORRUPT_HINT);
+        throw new MalformedPushException(
+                Reason.of("flate: corrupt input before offset %s", inflater.getBytesRead()), Reason.of(CORRUPT_HINT));
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorumgate.metrics.sum;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.proto.client.Metric;
 
@@ -16,7 +17,7 @@ final class CheckedArithmetic {
 
     static double requireFinite(double total) throws NotAddableException {
         if (!Double.isFinite(total)) {
-            throw new NotAddableException("the total would be " + total + " from now on");
+            throw new NotAddableException(Reason.of("the total would be %s from now on", total));
         }
         return total;
     }
@@ -27,8 +28,9 @@ final class CheckedArithmetic {
     static void requirePrecision(double stored, double pushed) throws NotAddableException {
         double total = stored + pushed;
         if (Math.abs(stored) >= COUNT_MAX && Math.abs(total - stored - pushed) > Math.abs(pushed) / 100) {
-            throw new NotAddableException("the total " + formatNumber(stored) + " has too few digits to grow by "
-                    + formatNumber(pushed) + "; delete the series to start again");
+            throw new NotAddableException(Reason.of(
+                    "the total %s has too few digits to grow by %s; delete the series to start again",
+                    formatNumber(stored), formatNumber(pushed)));
         }
     }
 
@@ -38,7 +40,7 @@ final class CheckedArithmetic {
             return Metric.parser()
                     .parseFrom(metric.bytes(), metric.valueStart(), metric.metricEnd() - metric.valueStart());
         } catch (InvalidProtocolBufferException e) {
-            throw new NotAddableException("its value is not valid protobuf");
+            throw new NotAddableException(Reason.of("its value is not valid protobuf"));
         }
     }
 
@@ -52,7 +54,7 @@ final class CheckedArithmetic {
 
     static double addCounts(double stored, double pushed) throws NotAddableException {
         if (!(stored >= 0 && pushed >= 0 && stored + pushed < COUNT_MAX)) {
-            throw new NotAddableException("a count would not be between 0 and 2^53");
+            throw new NotAddableException(Reason.of("a count would not be between 0 and 2^53"));
         }
         return stored + pushed;
     }

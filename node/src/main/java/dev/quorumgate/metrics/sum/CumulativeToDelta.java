@@ -1,6 +1,7 @@
 package dev.quorumgate.metrics.sum;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.Counter;
@@ -143,7 +144,7 @@ public final class CumulativeToDelta {
             delta.clearExemplars();
         }
         if (delta.getBucketCount() != earlier.getBucketCount()) {
-            throw new NotAddableException("it has other buckets than in the previous export of its sender");
+            throw new NotAddableException(Reason.of("it has other buckets than in the previous export of its sender"));
         }
         long previousCount = 0;
         for (int i = 0; i < delta.getBucketCount(); i++) {
@@ -191,6 +192,7 @@ public final class CumulativeToDelta {
 
     private static NotAddableException bucketDecreasedError() {
         return new NotAddableException(
-                "a bucket has less than in the previous export of its sender; give each process its own service.instance.id");
+                Reason.of(
+                        "a bucket has less than in the previous export of its sender; give each process its own service.instance.id"));
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.sum;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.proto.client.Summary;
@@ -22,12 +23,14 @@ final class DistributionCheck {
         for (Bucket bucket : buckets) {
             if (Double.isNaN(bucket.getUpperBound())
                     || (lastBucket.hasUpperBound() && lastBucket.getUpperBound() == bucket.getUpperBound())) {
-                throw new NotAddableException("the bound " + CheckedArithmetic.formatNumber(bucket.getUpperBound())
-                        + " is no number, or occurs twice");
+                throw new NotAddableException(Reason.of(
+                        "the bound %s is no number, or occurs twice",
+                        CheckedArithmetic.formatNumber(bucket.getUpperBound())));
             }
             if (HistogramSum.cumulativeCount(bucket) < HistogramSum.cumulativeCount(lastBucket)) {
-                throw new NotAddableException("the buckets are not cumulative: " + formatBucket(lastBucket) + ", but "
-                        + formatBucket(bucket) + "; each bucket must include the lower ones");
+                throw new NotAddableException(Reason.of(
+                        "the buckets are not cumulative: %s, but %s; each bucket must include the lower ones",
+                        formatBucket(lastBucket), formatBucket(bucket)));
             }
             lastBucket = bucket;
         }
@@ -37,7 +40,7 @@ final class DistributionCheck {
                 ? count != HistogramSum.cumulativeCount(lastBucket)
                 : count < HistogramSum.cumulativeCount(lastBucket)) {
             throw new NotAddableException(
-                    "_count is " + CheckedArithmetic.formatNumber(count) + ", but " + formatBucket(lastBucket));
+                    Reason.of("_count is %s, but %s", CheckedArithmetic.formatNumber(count), formatBucket(lastBucket)));
         }
         requireSum(pushed.hasSampleSum(), count, storedSum);
         return complete;
@@ -45,7 +48,7 @@ final class DistributionCheck {
 
     static void validateSummary(Summary pushed, double storedSum) throws NotAddableException {
         if (!pushed.hasSampleCount() && pushed.getSampleSum() != 0) {
-            throw new NotAddableException("it has _sum, but no _count");
+            throw new NotAddableException(Reason.of("it has _sum, but no _count"));
         }
         requireSum(pushed.hasSampleSum(), (double) pushed.getSampleCount(), storedSum);
     }
@@ -68,8 +71,8 @@ final class DistributionCheck {
                             .build();
         }
         if (HistogramSum.cumulativeCount(lastBucket) > 0 || pushed.getSampleSum() != 0) {
-            throw new NotAddableException(
-                    "it has neither _count nor the bucket le=\"+Inf\", so the number of observations is unknown");
+            throw new NotAddableException(Reason.of(
+                    "it has neither _count nor the bucket le=\"+Inf\", so the number of observations is unknown"));
         }
         return pushed;
     }
@@ -77,7 +80,8 @@ final class DistributionCheck {
     /** Rejects a push that has observations but no sum, if the stored total has a sum. */
     private static void requireSum(boolean hasSum, double count, double storedSum) throws NotAddableException {
         if (!hasSum && count > 0 && storedSum != 0) {
-            throw new NotAddableException("it has no _sum, unlike earlier pushes, so the average would be wrong");
+            throw new NotAddableException(
+                    Reason.of("it has no _sum, unlike earlier pushes, so the average would be wrong"));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.sum;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -53,7 +54,8 @@ public final class Distributions {
                     (isSummary ? toHistogram(value.getSummary()) : toSummary(value.getHistogram())).toByteArray());
             if (series.labels().stream().anyMatch(label -> label.name().equals(isSummary ? "le" : "quantile"))) {
                 throw new NotAddableException(
-                                "it is both a summary and a histogram, so it can have neither le nor quantile as a label")
+                                Reason.of(
+                                        "it is both a summary and a histogram, so it can have neither le nor quantile as a label"))
                         .withMetricName(family.name());
             }
         }

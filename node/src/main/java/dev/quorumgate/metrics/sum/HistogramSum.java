@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.sum;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.NativeSchemas;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.Histogram;
@@ -66,16 +67,21 @@ final class HistogramSum {
 
     private static void requireSameBuckets(Histogram stored, Histogram pushed) throws NotAddableException {
         if (!classicBounds(stored).equals(classicBounds(pushed))) {
-            throw new NotAddableException("it is pushed with the buckets " + formatBounds(classicBounds(pushed))
-                    + " and stored with " + formatBounds(classicBounds(stored)) + START_AGAIN);
+            throw new NotAddableException(Reason.of(
+                    "it is pushed with the buckets %s and stored with %s" + START_AGAIN,
+                    formatBounds(classicBounds(pushed)),
+                    formatBounds(classicBounds(stored))));
         }
         if (isNative(stored) != isNative(pushed)) {
-            throw new NotAddableException("only the " + (isNative(stored) ? "stored" : "pushed")
-                    + " histogram has native buckets" + START_AGAIN);
+            throw new NotAddableException(Reason.of(
+                    "only the %s histogram has native buckets" + START_AGAIN,
+                    Reason.ofPublic(isNative(stored) ? "stored" : "pushed")));
         }
         if (stored.getZeroThreshold() != pushed.getZeroThreshold()) {
-            throw new NotAddableException("it is pushed with the zero threshold " + pushed.getZeroThreshold()
-                    + " and stored with " + stored.getZeroThreshold() + START_AGAIN);
+            throw new NotAddableException(Reason.of(
+                    "it is pushed with the zero threshold %s and stored with %s" + START_AGAIN,
+                    pushed.getZeroThreshold(),
+                    stored.getZeroThreshold()));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.sum;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -68,9 +69,11 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
         work.accept(FAMILY_STEPS + stored.metricCount() + stored.byteCount() / COPIED_BYTES_PER_STEP);
         MetricType storedType = isCounter(stored) ? MetricType.COUNTER : stored.type();
         if (!storedType.isCompatibleWith(family.type())) {
-            throw new NotAddableException(NotAddableException.messagePrefix(family.name()) + "it is pushed as "
-                    + family.type().lowerCaseName() + " and stored as " + storedType.lowerCaseName()
-                    + "; use another name, or delete the metric to start again");
+            throw new NotAddableException(Reason.of(
+                    "%sit is pushed as %s and stored as %s; use another name, or delete the metric to start again",
+                    NotAddableException.messagePrefix(family.name()),
+                    Reason.ofPublic(family.type().lowerCaseName()),
+                    Reason.ofPublic(storedType.lowerCaseName())));
         }
         MetricType type = family.type() == MetricType.UNTYPED ? storedType : family.type();
         MetricFamily added = family.withType(type);
@@ -136,7 +139,7 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
                 }
                 totals.add(labels, total.orElseThrow().toByteArray());
             } catch (NotAddableException e) {
-                throw e.withMetricName(pushed.name() + Label.format(labels));
+                throw e.withSeries(pushed.name(), labels);
             }
         }
         for (; hasStored; hasStored = storedCursor.nextMetric()) {
@@ -153,7 +156,8 @@ public record Increment(MetricFamily family, GaugeMode mode, boolean isGaugeByRu
         for (Label label : labels) {
             if (label.name().equals("clearmode")) {
                 throw new NotAddableException(
-                        "the label clearmode is not supported; remove it, and set 'gauges' in the rule, as docs/aggregation.md shows");
+                        Reason.of(
+                                "the label clearmode is not supported; remove it, and set 'gauges' in the rule, as docs/aggregation.md shows"));
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.sum;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import java.util.ArrayList;
@@ -50,10 +51,12 @@ public final class LegacySums {
     private static void checkSizeLimit(MetricFamily total, int limit) throws NotAddableException {
         if (total.byteCount() > limit) {
             throw new NotAddableException(
-                    NotAddableException.messagePrefix(total.name()) + "its " + total.metricCount()
-                            + " series would take "
-                            + total.byteCount() + " bytes, and the limit is " + limit
-                            + " until all members are upgraded",
+                    Reason.of(
+                            "%sits %s series would take %s bytes, and the limit is %s until all members are upgraded",
+                            NotAddableException.messagePrefix(total.name()),
+                            total.metricCount(),
+                            total.byteCount(),
+                            limit),
                     true);
         }
     }

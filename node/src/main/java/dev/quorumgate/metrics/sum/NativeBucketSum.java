@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.sum;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.proto.client.BucketSpan;
 import dev.quorumgate.proto.client.Histogram;
 import java.util.ArrayList;
@@ -107,7 +108,7 @@ final class NativeBucketSum {
             index += span.getOffset();
             for (int i = 0; i < span.getLength() && next < addedCounts.length; i++, index++, next++) {
                 if (Math.abs(index) > INDEX_MAX) {
-                    throw new NotAddableException("native bucket " + index + " is out of range");
+                    throw new NotAddableException(Reason.of("native bucket %s is out of range", index));
                 }
                 int targetIndex = (((int) index - 1) >> (sourceSchema - schema)) + 1;
                 for (; oldPosition < oldSize && oldIndexes[oldPosition] <= targetIndex; oldPosition++) {
@@ -115,8 +116,8 @@ final class NativeBucketSum {
                 }
                 addToLastBucket(targetIndex, addedCounts[next]);
                 if (size + oldSize - oldPosition > BUCKETS_MAX) {
-                    throw new NotAddableException(
-                            "it would have more than " + BUCKETS_MAX + " native buckets; use a lower resolution");
+                    throw new NotAddableException(Reason.of(
+                            "it would have more than %s native buckets; use a lower resolution", BUCKETS_MAX));
                 }
             }
         }

@@ -1,6 +1,9 @@
 package dev.quorumgate.metrics.sum;
 
-import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.common.text.Reason;
+import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.ReasonParts;
+import java.util.List;
 
 /** Thrown if a push cannot be added to the stored totals. The message is returned to the client. */
 public final class NotAddableException extends Exception {
@@ -8,25 +11,46 @@ public final class NotAddableException extends Exception {
 
     private static final int SHOWN_MAX = 300;
 
+    private final transient Reason reason;
     private final boolean isTooLarge;
 
-    public NotAddableException(String reason) {
+    public NotAddableException(Reason reason) {
         this(reason, false);
     }
 
-    NotAddableException(String reason, boolean isTooLarge) {
-        super(reason, null, false, false);
+    NotAddableException(Reason reason, boolean isTooLarge) {
+        super(null, null, false, false);
+        this.reason = reason;
         this.isTooLarge = isTooLarge;
     }
 
-    /** Returns the error message prefix that names a metric or series. */
-    static String messagePrefix(String metric) {
-        return "cannot add up " + Utf16.truncate(metric, SHOWN_MAX) + ": ";
+    /** Returns the error message prefix that names a metric. */
+    static Reason messagePrefix(String metric) {
+        return prefixFor(ReasonParts.metric(metric));
     }
 
-    /** Returns a new exception whose message also names the affected metric or series. */
-    public NotAddableException withMetricName(String metric) {
-        return new NotAddableException(messagePrefix(metric) + getMessage());
+    private static Reason prefixFor(Reason subject) {
+        return Reason.of("cannot add up %s: ", subject.truncate(SHOWN_MAX));
+    }
+
+    /** Returns a new exception whose message also names the affected metric. */
+    NotAddableException withMetricName(String metric) {
+        return new NotAddableException(Reason.of("%s%s", messagePrefix(metric), reason));
+    }
+
+    /** Returns a new exception whose message also names the affected series. */
+    public NotAddableException withSeries(String metric, List<Label> labels) {
+        Reason series = Reason.of("%s%s", ReasonParts.metric(metric), ReasonParts.labels(labels));
+        return new NotAddableException(Reason.of("%s%s", prefixFor(series), reason));
+    }
+
+    public Reason reason() {
+        return reason;
+    }
+
+    @Override
+    public String getMessage() {
+        return reason.text();
     }
 
     public boolean isTooLarge() {

@@ -1,7 +1,7 @@
 package dev.quorumgate.metrics.sum;
 
 import com.google.protobuf.Timestamp;
-import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.client.Metric;
@@ -88,7 +88,7 @@ public record RestoredTotalsMerger(MetricFamily changed, boolean hasStored, bool
                             ? sum.add(Optional.of(currentValue), savedValue)
                             : sum.add(Optional.of(savedValue), currentValue);
                 } catch (NotAddableException e) {
-                    throw e.withMetricName(saved.name() + Label.format(savedCursor.labels()));
+                    throw e.withSeries(saved.name(), savedCursor.labels());
                 }
             }
             if (merged.equals(currentValue)) {
@@ -118,9 +118,9 @@ public record RestoredTotalsMerger(MetricFamily changed, boolean hasStored, bool
                 long created = createdNanos(CheckedArithmetic.decodeValue(currentCursor));
                 if (savedCreated != 0 && savedCreated < created && created < savedAtNanos) {
                     throw new NotAddableException(
-                                    "this cluster began its own total before the backup was taken;"
-                                            + " import an older backup, or delete the group first to keep only the backup's counts")
-                            .withMetricName(saved.name() + Label.format(savedCursor.labels()));
+                                    Reason.of(
+                                            "this cluster began its own total before the backup was taken; import an older backup, or delete the group first to keep only the backup's counts"))
+                            .withSeries(saved.name(), savedCursor.labels());
                 }
                 hasCurrent = currentCursor.nextMetric();
             }

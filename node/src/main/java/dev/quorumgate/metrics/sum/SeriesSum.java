@@ -1,6 +1,7 @@
 package dev.quorumgate.metrics.sum;
 
 import com.google.protobuf.Timestamp;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.proto.client.Counter;
@@ -87,7 +88,7 @@ record SeriesSum(
 
     private Counter.Builder addCounter(Optional<Counter> stored, Counter pushed) throws NotAddableException {
         if (pushed.getValue() < 0) {
-            throw new NotAddableException("the value is negative, and a counter cannot go down");
+            throw new NotAddableException(Reason.of("the value is negative, and a counter cannot go down"));
         }
         if (origin == Increment.Origin.LEVEL) {
             if (stored.filter(old -> old.getValue() > pushed.getValue()).isPresent()) {

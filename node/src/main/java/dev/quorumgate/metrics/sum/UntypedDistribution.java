@@ -1,11 +1,13 @@
 package dev.quorumgate.metrics.sum;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedMetric;
+import dev.quorumgate.metrics.model.ReasonParts;
 import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.proto.client.Metric;
@@ -116,10 +118,10 @@ final class UntypedDistribution {
                 try {
                     addSample(values, component.getKey(), labels, CheckedArithmetic.decodeNumber(metric));
                 } catch (NotAddableException e) {
-                    throw new NotAddableException(
-                            NotAddableException.messagePrefix(
-                                            component.getValue().name() + Label.format(labels)) + e.getMessage()
-                                    + "; declare it as a gauge if it is no part of a " + type().lowerCaseName());
+                    throw new NotAddableException(Reason.of(
+                                    "%s; declare it as a gauge if it is no part of a %s",
+                                    e.reason(), ReasonParts.type(type())))
+                            .withSeries(component.getValue().name(), labels);
                 }
             }
         }
@@ -137,12 +139,13 @@ final class UntypedDistribution {
                 .findAny();
         if (bound.isPresent() != suffix.equals(BUCKET)
                 || labels.stream().anyMatch(label -> label.name().equals("quantile"))) {
-            throw new NotAddableException("exactly the buckets must have the label le, and no part the label quantile");
+            throw new NotAddableException(
+                    Reason.of("exactly the buckets must have the label le, and no part the label quantile"));
         }
         if (suffix.equals(SUM)) {
             values.setSampleSum(value);
         } else if (!(value >= 0 && value < CheckedArithmetic.COUNT_MAX && value == Math.rint(value))) {
-            throw new NotAddableException("the count is not a whole number between 0 and 2^53");
+            throw new NotAddableException(Reason.of("the count is not a whole number between 0 and 2^53"));
         } else if (bound.isEmpty()) {
             values.setSampleCount((long) value);
         } else {
@@ -156,7 +159,7 @@ final class UntypedDistribution {
             return Double.POSITIVE_INFINITY;
         }
         if (!NUMBER.matcher(text).matches()) {
-            throw new NotAddableException("the label le is not a number");
+            throw new NotAddableException(Reason.of("the label le is not a number"));
         }
         return Double.parseDouble(text);
     }

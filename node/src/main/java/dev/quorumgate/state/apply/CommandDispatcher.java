@@ -69,7 +69,12 @@ record CommandDispatcher(EntryContext entry, Caller caller) implements Command.V
 
     @Override
     public Outcome visitRecordRefusal(Command.RecordRefusal note) {
-        Run refusal = Run.ofPush(Run.Kind.REFUSED, entry.timeNanos(), 0, note.reason(), note.source());
+        Run refusal = Run.ofPush(
+                Run.Kind.REFUSED,
+                entry.timeNanos(),
+                0,
+                entry.format().toStored(note.reason()).stored(),
+                note.source());
         entry.runRecorder().recordRefusal(entry.totals().resolveTargetKey(note.key()), refusal, caller.userNames());
         return Outcome.ACCEPTED;
     }

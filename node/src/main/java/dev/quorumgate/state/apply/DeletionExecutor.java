@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
@@ -145,7 +146,7 @@ final class DeletionExecutor {
                             .filter(group -> caller.permissions().isAllowed(Permission.DELETE, group.key()))
                             .toList();
         } catch (SelectorTooExpensiveException e) {
-            return new Outcome.Rejected(Outcome.Cause.LIMIT, String.valueOf(e.getMessage()), 0);
+            return new Outcome.Rejected(Outcome.Cause.LIMIT, Reason.ofPublic(String.valueOf(e.getMessage())), 0);
         }
         return command.expectedCount().orElse(matching.size()) == matching.size()
                 ? deleteInOneEntry(matching)

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -35,12 +36,13 @@ import org.jspecify.annotations.Nullable;
 final class ImportExecutor {
     private static final Outcome NEEDS_ADDING = new Outcome.Rejected(
             Outcome.Cause.NOT_ADDABLE,
-            "the group has totals that were pushed to this cluster; --add-to-totals adds the imported counts to them",
+            Reason.of(
+                    "the group has totals that were pushed to this cluster; --add-to-totals adds the imported counts to them"),
             0);
     private static final Outcome CANNOT_ADD_AGAIN = new Outcome.Rejected(
             Outcome.Cause.NOT_ADDABLE,
-            "the group has changed both here and on the source since its last import, and --add-to-totals adds a group only once;"
-                    + " push the missing counts yourself",
+            Reason.of(
+                    "the group has changed both here and on the source since its last import, and --add-to-totals adds a group only once; push the missing counts yourself"),
             0);
 
     private static final Pattern UNTYPED_COUNT = Pattern.compile("_(total|count|sum|bucket)$");

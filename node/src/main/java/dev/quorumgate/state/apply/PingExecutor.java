@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.command.Command;
@@ -49,7 +50,7 @@ final class PingExecutor {
     }
 
     Outcome apply() {
-        Optional<String> lengthError = delta.checkKeyLength(key);
+        Optional<Reason> lengthError = delta.checkKeyLength(key);
         if (lengthError.isPresent()) {
             return new Outcome.Rejected(Outcome.Cause.TOO_LARGE, lengthError.get(), 0);
         }
@@ -61,7 +62,9 @@ final class PingExecutor {
         PingHistory pings = previous.runs().pings();
         String host = entry.format().supportsRunHosts() ? ping.host() : "";
         PingHistory.Start start = new PingHistory.Start(entry.timeNanos(), ping.runId(), host);
-        String reason = entry.format().recordsPingMistakes() ? ping.failureReason() : "";
+        String reason = entry.format().recordsPingMistakes()
+                ? entry.format().toStored(ping.failureReason()).stored()
+                : "";
         long logRunId = entry.format().separatesOutputByRun() && Run.isClientRunId(ping.runId()) ? ping.runId() : 0;
         Run end = ping.signal() == Command.Signal.FAIL
                 ? new Run(Run.Kind.FAILED, entry.timeNanos(), 0, ping.runId(), 1, reason, ping.source())
@@ -106,28 +109,33 @@ final class PingExecutor {
                 ? ping.settings()
                 : ping.settings().withRunLabels(Optional.empty());
         RunHistory updated = runs;
-        Optional<String> error = Optional.of(ping.error())
+        Optional<Reason> error = Optional.of(ping.error())
                 .filter(message -> !message.isEmpty() && entry.format().supportsRunCounters());
         if (entry.format().keepsPermittedSettings() && !canPushToWholeCheck(settings)) {
             settings = settings.withRunLabels(Optional.empty());
-            error = Optional.of(error.map(message -> message + "; ").orElse("") + FORBIDDEN_RUN_LABELS);
+            error = Optional.of(Reason.join("; ", List.of(error.orElse(Reason.NONE), Reason.of(FORBIDDEN_RUN_LABELS))));
         }
         if (!settings.equals(JobSettings.NONE) && entry.format().supportsRunCounters()) {
             updated = runs.without(Warning.Kind.SETTINGS);
             if (!entry.format().supportsGroupPingSettings()) {
-                Optional<String> parseError = error;
+                Optional<Reason> parseError = error;
                 error = new LogFormat8PingSettings(entry, caller, ping, key)
                         .store(settings)
+                        .map(Reason::new)
                         .or(() -> parseError);
             } else if (canPushToWholeCheck(settings)) {
                 updated = updated.with(Optional.of(
                         PingSettings.applyPing(runs.pingSettings(), settings, ping.source(), entry.timeNanos())));
             } else {
-                error = Optional.of(FORBIDDEN_RUN_LABELS);
+                error = Optional.of(Reason.of(FORBIDDEN_RUN_LABELS));
             }
         }
-        List<Warning> warnings = error.map(message -> new Warning(Warning.Kind.SETTINGS, message)).stream()
-                .toList();
+        List<Warning> warnings =
+                error
+                        .map(message -> new Warning(
+                                Warning.Kind.SETTINGS, entry.format().toStored(message)))
+                        .stream()
+                        .toList();
         // The run counts even if its gauges are rejected.
         entry.runRecorder().runCounter().recordPing(key, updated, ping);
         delta.setRuns(stored, recordScheduleError(updated).withWarnings(warnings, entry.timeNanos()));
@@ -144,7 +152,8 @@ final class PingExecutor {
         }
         if (!ping.scheduleError().isEmpty()) {
             return runs.withWarnings(
-                    List.of(new Warning(Warning.Kind.SCHEDULE, ping.scheduleError())), entry.timeNanos());
+                    List.of(new Warning(Warning.Kind.SCHEDULE, entry.format().toStored(ping.scheduleError()))),
+                    entry.timeNanos());
         }
         return ping.settings().schedule().isPresent() || ping.settings().clearsEarlier()
                 ? runs.without(Warning.Kind.SCHEDULE)

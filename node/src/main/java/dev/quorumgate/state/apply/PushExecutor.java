@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
@@ -25,8 +26,8 @@ final class PushExecutor {
     private static final Outcome REPEATED = new Outcome.Accepted(0, Optional.of(new Hint.Repeated()));
     private static final Outcome KEY_REUSED = new Outcome.Rejected(
             Outcome.Cause.KEY_REUSED,
-            "a push with this Idempotency-Key and other metrics was added before, so this one was not;"
-                    + " use a new key for each push, and the same key and body for its retries",
+            Reason.of(
+                    "a push with this Idempotency-Key and other metrics was added before, so this one was not; use a new key for each push, and the same key and body for its retries"),
             0);
 
     private final EntryContext entry;

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.Warning;
@@ -67,7 +68,7 @@ final class PushWriter {
      */
     @Nullable
     Refusal write(Command.Push push, boolean canAggregate, long sequence) {
-        Optional<String> lengthError = delta.checkKeyLength(push.key());
+        Optional<Reason> lengthError = delta.checkKeyLength(push.key());
         if (lengthError.isPresent()) {
             return new Refusal(Outcome.Cause.TOO_LARGE, lengthError.get());
         }

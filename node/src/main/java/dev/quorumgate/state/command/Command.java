@@ -1,5 +1,6 @@
 package dev.quorumgate.state.command;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportedFamily;
@@ -197,9 +198,9 @@ public sealed interface Command {
      * @param limits the cardinality limits; if any is set, no group is created to hold the failure time
      * @param source the client's address as {@code host:port}
      */
-    record RecordFailure(GroupingKey key, String reason, StoreLimits limits, String source) implements Command {
+    record RecordFailure(GroupingKey key, Reason reason, StoreLimits limits, String source) implements Command {
         public RecordFailure {
-            if (!Utf16.isWellFormed(reason)) {
+            if (!Utf16.isWellFormed(reason.stored())) {
                 throw new IllegalArgumentException("a lone surrogate, which the log cannot store, in a reason");
             }
         }
@@ -217,7 +218,7 @@ public sealed interface Command {
      * @param reason the error message for the client, possibly truncated
      * @param source the client's address as {@code host:port}
      */
-    record RecordRefusal(GroupingKey key, String reason, String source) implements Command {
+    record RecordRefusal(GroupingKey key, Reason reason, String source) implements Command {
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.visitRecordRefusal(this);
@@ -257,9 +258,9 @@ public sealed interface Command {
             String output,
             String host,
             JobSettings settings,
-            String error,
-            String scheduleError,
-            String failureReason,
+            Reason error,
+            Reason scheduleError,
+            Reason failureReason,
             boolean checked,
             StoreLimits limits,
             String source)

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.command;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportingProcess;
@@ -9,6 +10,7 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.model.PushedMetric;
+import dev.quorumgate.metrics.model.ReasonParts;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.metrics.model.StreamIds;
 import dev.quorumgate.metrics.model.Warning;
@@ -67,8 +69,7 @@ public final class ExportCommands {
         try {
             PushSizeCheck.checkSeriesCount(points, rules.pushLimits());
         } catch (LimitExceededException e) {
-            return new ChunkedExport(
-                    List.of(), RefusedPoints.NONE.plus(points, String.valueOf(e.getMessage())), List.of());
+            return new ChunkedExport(List.of(), RefusedPoints.NONE.plus(points, e.reason()), List.of());
         }
         ExportCommands commands = new ExportCommands(key, process, rules);
         families.stream().map(commands::renameIfReserved).forEachOrdered(commands::add);
@@ -132,8 +133,9 @@ public final class ExportCommands {
         } catch (NotAddableException e) {
             refused = refused.plus(
                     1,
-                    "the metric " + family.metadata().name()
-                            + " has several points for one series, which cannot be added: " + e.getMessage());
+                    Reason.of(
+                            "the metric %s has several points for one series, which cannot be added: %s",
+                            ReasonParts.metric(family.metadata().name()), e.reason()));
             return first;
         }
     }
@@ -158,7 +160,7 @@ public final class ExportCommands {
                                 reason -> refused = refused.plus(1, reason),
                                 () -> valid.add(new ExportedFamily.Point(labelled, point.key())));
             } catch (LimitExceededException e) {
-                refused = refused.plus(1, String.valueOf(e.getMessage()));
+                refused = refused.plus(1, e.reason());
             }
         }
         valid.sort(Comparator.comparing(ExportedFamily.Point::metric, PushedMetric.EXPOSITION_ORDER));

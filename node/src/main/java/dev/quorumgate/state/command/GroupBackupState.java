@@ -1,5 +1,6 @@
 package dev.quorumgate.state.command;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.state.rules.JobSettings;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ public record GroupBackupState(
         Map<String, Double> runGauges,
         List<SavedRun> runs,
         String output,
-        String failureReason,
+        Reason failureReason,
         String failureSource,
         String replacedBy,
         long oldestPushNanos,

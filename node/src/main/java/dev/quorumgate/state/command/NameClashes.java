@@ -1,7 +1,9 @@
 package dev.quorumgate.state.command;
 
 import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.ReasonParts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -48,14 +50,16 @@ public final class NameClashes {
     }
 
     /** Returns the Pushgateway's error message for a name collision between two families. */
-    public static String formatCollision(String name, MetricType type, String other, MetricType otherType) {
+    public static Reason formatCollision(String name, MetricType type, String other, MetricType otherType) {
         if (name.startsWith(other)) {
-            return "collected metric named \"" + name + "\" collides with previously collected "
-                    + otherType.lowerCaseName() + " named \"" + other + "\"";
+            return Reason.of(
+                    "collected metric named \"%s\" collides with previously collected %s named \"%s\"",
+                    ReasonParts.metric(name), ReasonParts.type(otherType), ReasonParts.metric(other));
         }
         String kind = other.endsWith(BUCKET) ? "histogram" : "histogram or summary";
-        return "collected " + kind + " named \"" + name + "\" collides with previously collected metric named \""
-                + other + "\"";
+        return Reason.of(
+                "collected %s named \"%s\" collides with previously collected metric named \"%s\"",
+                Reason.ofPublic(kind), ReasonParts.metric(name), ReasonParts.metric(other));
     }
 
     /**

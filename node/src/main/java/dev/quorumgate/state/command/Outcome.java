@@ -1,5 +1,6 @@
 package dev.quorumgate.state.command;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.metrics.model.Warning;
 import java.util.List;
@@ -47,12 +48,12 @@ public sealed interface Outcome {
      * @param reason the error message, which starts with the Pushgateway's wording and has no trailing newline
      * @param position the zero-based index of the rejected push within its command
      */
-    record Rejected(Cause cause, String reason, int position) implements Outcome {
+    record Rejected(Cause cause, Reason reason, int position) implements Outcome {
         /** The Pushgateway's prefix for rejection messages, which users search for. */
         public static final String MESSAGE_PREFIX = "pushed metrics are invalid or inconsistent with existing metrics";
 
         public static Outcome permissionDenied(String reason) {
-            return new Rejected(Cause.DENIED, reason, 0);
+            return new Rejected(Cause.DENIED, Reason.ofInput(reason, "permission denied"), 0);
         }
 
         /**
@@ -84,8 +85,8 @@ public sealed interface Outcome {
      *
      * @param reason why the first skipped group was skipped, or empty if no group was skipped
      */
-    record Restored(long groups, long skipped, String reason) implements Outcome {
-        public static final Restored NOTHING = new Restored(0, 0, "");
+    record Restored(long groups, long skipped, Reason reason) implements Outcome {
+        public static final Restored NOTHING = new Restored(0, 0, Reason.NONE);
 
         public Restored plus(Restored later) {
             return new Restored(groups + later.groups, skipped + later.skipped, skipped > 0 ? reason : later.reason);

@@ -1,6 +1,7 @@
 package dev.quorumgate.state.command;
 
 import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -9,6 +10,7 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.model.PushedMetric;
+import dev.quorumgate.metrics.model.ReasonParts;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -76,11 +78,11 @@ public final class PushCommands {
     }
 
     /** Returns and clears the errors found since the previous call, as one message. */
-    Optional<String> takeErrors() {
+    Optional<Reason> takeErrors() {
         if (errors.isEmpty()) {
             return Optional.empty();
         }
-        String message = errors.build();
+        Reason message = errors.build();
         errors = new RefusalMessageBuilder();
         return Optional.of(message);
     }
@@ -125,17 +127,19 @@ public final class PushCommands {
                 key, List.copyOf(families), scope, rules.checked(), rules.storeLimits(), source, Optional.empty());
     }
 
-    private static String formatTimestampError(PushedFamily family, PushedMetric metric) {
-        return "pushed metrics must not have timestamps\nmetric \"" + Utf16.truncate(family.name(), 100) + "\" "
-                + Utf16.truncate(Label.format(metric.labels()), 200) + " has the timestamp "
-                + metric.timestamp().orElseThrow()
-                + "; send the value alone, "
-                + (metric.isTimestampLikelyPartOfValue()
-                        ? "without blanks between its digits"
-                        : "or start the gateway with --push.drop-timestamps");
+    private static Reason formatTimestampError(PushedFamily family, PushedMetric metric) {
+        return Reason.of(
+                "pushed metrics must not have timestamps\nmetric \"%s\" %s has the timestamp %s; send the value alone, %s",
+                ReasonParts.metric(Utf16.truncate(family.name(), 100)),
+                ReasonParts.labels(metric.labels()).truncate(200),
+                metric.timestamp().orElseThrow().toString(),
+                Reason.ofPublic(
+                        metric.isTimestampLikelyPartOfValue()
+                                ? "without blanks between its digits"
+                                : "or start the gateway with --push.drop-timestamps"));
     }
 
-    private Command buildFailureCommand(String reason) {
+    private Command buildFailureCommand(Reason reason) {
         return new Command.RecordFailure(key, reason, rules.storeLimits(), source);
     }
 
@@ -148,9 +152,9 @@ public final class PushCommands {
         for (int i = 0; i < metrics.size(); i++) {
             PushedMetric metric = metrics.get(i);
             if (i > 0 && PushedMetric.EXPOSITION_ORDER.compare(metric, metrics.get(i - 1)) == 0) {
-                errors.add(() -> describeMetric(family, metric.labels())
-                        + " was collected before with the same name and label values: this push contains it twice, as "
-                        + formatDuplicateLabels(family, metric.labels()));
+                errors.add(() -> Reason.of(
+                        "%s was collected before with the same name and label values: this push contains it twice, as %s",
+                        describeMetric(family, metric.labels()), formatDuplicateLabels(family, metric.labels())));
             }
             familyBuilder.add(metric.labels(), metric.value());
         }
@@ -200,31 +204,34 @@ public final class PushCommands {
     private void checkMetric(PushedFamily family, PushedMetric metric) {
         List<Label> labels = metric.labels();
         if (!metric.matchesFamilyType()) {
-            addError(family, labels, "is not a " + family.type().name());
+            addError(
+                    family,
+                    labels,
+                    Reason.of("is not a %s", Reason.ofPublic(family.type().name())));
         }
         for (int i = 0; i < labels.size(); i++) {
             String name = labels.get(i).name();
             if (i > 0 && name.equals(labels.get(i - 1).name())) {
-                addError(family, labels, "has two or more labels with the same name: " + name);
+                addError(family, labels, Reason.of("has two or more labels with the same name: %s", name));
             } else if (name.startsWith("__")) {
-                addError(family, labels, "has a label with an invalid name: " + name);
+                addError(family, labels, Reason.of("has a label with an invalid name: %s", name));
             } else if (name.indexOf(0) >= 0) {
-                addError(family, labels, "has NUL in a label name, which Prometheus cannot scrape");
+                addError(family, labels, Reason.of("has NUL in a label name, which Prometheus cannot scrape"));
             } else if (name.equals(SUMMARY_LABEL) && family.type() == MetricType.SUMMARY) {
-                addError(family, labels, "must not have an explicit \"quantile\" label");
+                addError(family, labels, Reason.of("must not have an explicit \"quantile\" label"));
             } else if (name.equals(HISTOGRAM_LABEL) && family.type().hasBuckets()) {
                 // The Pushgateway accepts this, and then exposes two "le" labels on each line.
-                addError(family, labels, "must not have an explicit \"le\" label");
+                addError(family, labels, Reason.of("must not have an explicit \"le\" label"));
             }
         }
     }
 
-    private void addError(PushedFamily family, List<Label> labels, String problem) {
-        errors.add(() -> describeMetric(family, labels) + " " + problem);
+    private void addError(PushedFamily family, List<Label> labels, Reason problem) {
+        errors.add(() -> Reason.of("%s %s", describeMetric(family, labels), problem));
     }
 
-    private static String describeMetric(PushedFamily family, List<Label> labels) {
-        return "collected metric \"" + family.name() + "\" " + Label.format(labels);
+    private static Reason describeMetric(PushedFamily family, List<Label> labels) {
+        return Reason.of("collected metric \"%s\" %s", ReasonParts.metric(family.name()), ReasonParts.labels(labels));
     }
 
     void checkFamilyName(FamilyMetadata family, Function<String, @Nullable MetricType> types) {
@@ -237,25 +244,30 @@ public final class PushCommands {
             }
         }
         if (name.indexOf(0) >= 0) {
-            errors.add(() -> "metric family " + name.replace("\0", "\\x00")
-                    + " has NUL in its name, which Prometheus cannot scrape");
+            errors.add(() -> Reason.of(
+                    "metric family %s has NUL in its name, which Prometheus cannot scrape",
+                    Reason.ofPublic(name.replace("\0", "\\x00"))));
         }
         if (ReservedFamilies.hasReservedPrefix(name)) {
-            errors.add(() -> "metric family " + name + " is reserved: names that begin with " + ReservedFamilies.PREFIX
-                    + " are the gateway's own");
+            errors.add(() -> Reason.of(
+                    "metric family %s is reserved: names that begin with %s are the gateway's own",
+                    ReasonParts.metric(name), Reason.ofPublic(ReservedFamilies.PREFIX)));
         }
         if (!rules.checked()) {
             return;
         }
         MetricType reservedType = ReservedFamilies.typeOf(name);
         if (reservedType != null && !reservedType.isCompatibleWith(family.type())) {
-            errors.add(() -> "gathered metric family " + name + " has type "
-                    + family.type().name() + " but should have " + reservedType.name()
-                    + ": the gateway exposes a metric of this name itself");
+            errors.add(() -> Reason.of(
+                    "gathered metric family %s has type %s but should have %s: the gateway exposes a metric of this name itself",
+                    ReasonParts.metric(name),
+                    Reason.ofPublic(family.type().name()),
+                    Reason.ofPublic(reservedType.name())));
         }
         for (NameClashes.CollidingFamily other : NameClashes.find(name, family.type(), ReservedFamilies::typeOf)) {
-            errors.add(() -> NameClashes.formatCollision(name, family.type(), other.name(), other.type())
-                    + ": the gateway exposes it itself");
+            errors.add(() -> Reason.of(
+                    "%s: the gateway exposes it itself",
+                    NameClashes.formatCollision(name, family.type(), other.name(), other.type())));
         }
     }
 }

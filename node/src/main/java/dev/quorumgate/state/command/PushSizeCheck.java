@@ -1,11 +1,13 @@
 package dev.quorumgate.state.command;
 
 import com.google.common.base.Utf8;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.PushedFamily;
 import dev.quorumgate.metrics.model.PushedMetric;
+import dev.quorumgate.metrics.model.ReasonParts;
 import java.util.List;
 
 /** Checks a parsed push against the {@link PushLimits}, before any further processing. */
@@ -30,7 +32,7 @@ final class PushSizeCheck {
         for (Label label : key.labels()) {
             if (label.name().indexOf(0) >= 0) {
                 throw new LimitExceededException(
-                        "the grouping key has NUL in a label name, which Prometheus cannot scrape");
+                        Reason.of("the grouping key has NUL in a label name, which Prometheus cannot scrape"));
             }
         }
         if (!limits.equals(PushLimits.UNLIMITED)) {
@@ -40,8 +42,9 @@ final class PushSizeCheck {
 
     static void checkSeriesCount(long series, PushLimits limits) throws LimitExceededException {
         if (series > limits.series()) {
-            throw new LimitExceededException("the push has " + series + " series; the limit is " + limits.series()
-                    + " (--limit.series-per-push); push less at a time");
+            throw new LimitExceededException(Reason.of(
+                    "the push has %s series; the limit is %s (--limit.series-per-push); push less at a time",
+                    series, limits.series()));
         }
     }
 
@@ -49,13 +52,13 @@ final class PushSizeCheck {
         checkSeriesCount(
                 families.stream().mapToLong(family -> family.metrics().size()).sum(), limits);
         for (Label label : key.labels()) {
-            checkLabelLength(label, "the grouping key");
+            checkLabelLength(label, Reason.of("the grouping key"));
         }
         checkLabelCount(
                 key.labels().size() + (key.hasLabel(GroupingKey.NO_INSTANCE.name()) ? 0 : 1),
-                "each metric of the group");
+                Reason.of("each metric of the group"));
         for (PushedFamily family : families) {
-            String location = "metric \"" + family.name() + "\"";
+            Reason location = Reason.of("metric \"%s\"", ReasonParts.metric(family.name()));
             for (PushedMetric metric : family.metrics()) {
                 for (Label label : metric.labels()) {
                     checkLabelLength(label, location);
@@ -65,28 +68,30 @@ final class PushSizeCheck {
         }
     }
 
-    private void checkLabelLength(Label label, String location) throws LimitExceededException {
+    private void checkLabelLength(Label label, Reason location) throws LimitExceededException {
         long nameBytes = Utf8.encodedLength(label.name());
         if (nameBytes > limits.labelNameBytes()) {
-            throw new LimitExceededException(
-                    "a label name of " + location + " has " + nameBytes + " bytes: " + quoteTruncated(label.name())
-                            + "; the limit is " + limits.labelNameBytes() + " (--limit.label-name-length)");
+            throw new LimitExceededException(Reason.of(
+                    "a label name of %s has %s bytes: %s; the limit is %s (--limit.label-name-length)",
+                    location, nameBytes, quoteTruncated(label.name()), limits.labelNameBytes()));
         }
         long valueBytes = Utf8.encodedLength(label.value());
         if (valueBytes > limits.labelValueBytes()) {
-            throw new LimitExceededException(
-                    "the value of label " + quoteTruncated(label.name()) + " of " + location + " has "
-                            + valueBytes + " bytes: " + quoteTruncated(label.value()) + "; the limit is "
-                            + limits.labelValueBytes()
-                            + " (--limit.label-value-length)");
+            throw new LimitExceededException(Reason.of(
+                    "the value of label %s of %s has %s bytes: %s; the limit is %s (--limit.label-value-length)",
+                    quoteTruncated(label.name()),
+                    location,
+                    valueBytes,
+                    quoteTruncated(label.value()),
+                    limits.labelValueBytes()));
         }
     }
 
-    private void checkLabelCount(int labels, String location) throws LimitExceededException {
+    private void checkLabelCount(int labels, Reason location) throws LimitExceededException {
         if (labels > limits.labels()) {
-            throw new LimitExceededException(location + " has " + labels
-                    + " labels, grouping labels and instance included; the limit is " + limits.labels()
-                    + " (--limit.labels)");
+            throw new LimitExceededException(Reason.of(
+                    "%s has %s labels, grouping labels and instance included; the limit is %s (--limit.labels)",
+                    location, labels, limits.labels()));
         }
     }
 

@@ -1,6 +1,6 @@
 package dev.quorumgate.state.command;
 
-import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.common.text.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -18,13 +18,13 @@ public final class RefusalMessageBuilder {
      */
     private static final int LENGTH_MAX = 4000;
 
-    private final List<String> listed = new ArrayList<>();
+    private final List<Reason> listed = new ArrayList<>();
     private long count;
 
     /** Adds an error. The supplier is called only if the message will list the error. */
-    public void add(Supplier<String> reason) {
+    public void add(Supplier<Reason> reason) {
         if (count++ < LISTED_MAX) {
-            listed.add(Utf16.truncate(reason.get(), LENGTH_MAX));
+            listed.add(reason.get().truncate(LENGTH_MAX));
         }
     }
 
@@ -36,18 +36,15 @@ public final class RefusalMessageBuilder {
      * Returns the message: a single error by itself, or several as a list in the Pushgateway's format. Long errors are
      * truncated.
      */
-    public String build() {
+    public Reason build() {
         if (count == 1) {
             return listed.get(0);
         }
-        StringBuilder message = new StringBuilder();
-        message.append(count).append(" error(s) occurred:");
-        for (String reason : listed) {
-            message.append("\n* ").append(Utf16.truncate(reason, LENGTH_MAX / LISTED_MAX));
-        }
+        List<Reason> lines = new ArrayList<>(List.of(Reason.of("%s error(s) occurred:", count)));
+        listed.forEach(reason -> lines.add(reason.truncate(LENGTH_MAX / LISTED_MAX)));
         if (count > listed.size()) {
-            message.append("\n* and ").append(count - listed.size()).append(" more");
+            lines.add(Reason.of("and %s more", count - listed.size()));
         }
-        return message.toString();
+        return Reason.join("\n* ", lines);
     }
 }

@@ -1,12 +1,12 @@
 package dev.quorumgate.state.command;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.ReasonParts;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The error for a metric that another group exposes with a different type. It starts with the Pushgateway's wording,
@@ -19,23 +19,28 @@ public final class TypeConflictMessage {
 
     private TypeConflictMessage() {}
 
-    public static String format(MetricFamily pushed, @Nullable GroupingKey otherGroup, MetricType otherType) {
-        return describePush(pushed, otherType) + ", and group " + otherGroup + " holds it as "
-                + otherType.lowerCaseName();
+    public static Reason format(MetricFamily pushed, GroupingKey otherGroup, MetricType otherType) {
+        return Reason.of(
+                "%s, and %s holds it as %s",
+                describePush(pushed, otherType), ReasonParts.otherGroup(otherGroup), ReasonParts.type(otherType));
     }
 
     /** Names no group, because the name keeps its type in other groups after the exporting one is deleted. */
-    public static String formatForExport(MetricFamily pushed, MetricType exportedType) {
-        return describePush(pushed, exportedType) + ", but OTLP exports have made this name a "
-                + exportedType.lowerCaseName()
-                + "; rename one of the two, or delete the metric from all groups if that sender is gone";
+    public static Reason formatForExport(MetricFamily pushed, MetricType exportedType) {
+        return Reason.of(
+                "%s, but OTLP exports have made this name a %s; rename one of the two, or delete the metric from all groups if that sender is gone",
+                describePush(pushed, exportedType), ReasonParts.type(exportedType));
     }
 
-    private static String describePush(MetricFamily pushed, MetricType otherType) {
+    private static Reason describePush(MetricFamily pushed, MetricType otherType) {
         MetricCursor first = pushed.cursor();
         first.nextMetric();
-        return "collected metric \"" + pushed.name() + "\" " + Label.format(first.labels()) + " is not a "
-                + otherType.name() + ": it is pushed as " + pushed.type().lowerCaseName();
+        return Reason.of(
+                "collected metric \"%s\" %s is not a %s: it is pushed as %s",
+                ReasonParts.metric(pushed.name()),
+                ReasonParts.labels(first.labels()),
+                Reason.ofPublic(otherType.name()),
+                ReasonParts.type(pushed.type()));
     }
 
     /** Rewords any type conflict in a failure reason for display, and leaves other text unchanged. */

@@ -1,11 +1,13 @@
 package dev.quorumgate.state.delta;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.MetricType;
+import dev.quorumgate.metrics.model.ReasonParts;
 import dev.quorumgate.state.command.NameClashes;
 import dev.quorumgate.state.command.TypeConflictMessage;
 import dev.quorumgate.state.view.FamilyIndexEntry;
@@ -13,6 +15,7 @@ import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.state.view.SeriesFinder;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -37,14 +40,15 @@ final class ConflictMessages {
     }
 
     /** Returns a message that explains why the group's family is not exposed. */
-    String describeUnexposed(GroupingKey key, MetricFamily family) {
+    Reason describeUnexposed(GroupingKey key, MetricFamily family) {
         return Optional.ofNullable(byName.get(family.name()))
                 .flatMap(indexEntry -> describeCause(indexEntry, key, family))
-                .orElseGet(() -> "collected metric \"" + family.name()
-                        + "\" conflicts with another metric of this push, or with a stored one");
+                .orElseGet(() -> Reason.of(
+                        "collected metric \"%s\" conflicts with another metric of this push, or with a stored one",
+                        ReasonParts.metric(family.name())));
     }
 
-    private Optional<String> describeCause(FamilyIndexEntry indexEntry, GroupingKey key, MetricFamily family) {
+    private Optional<Reason> describeCause(FamilyIndexEntry indexEntry, GroupingKey key, MetricFamily family) {
         GroupFamily stored = groups.requireFamily(key, family.name());
         MetricType firstType = indexEntry.groupsByType().get(0).type();
         boolean isExposedType = isUntypedCompatible ? indexEntry.exposes(family.type()) : firstType == family.type();
@@ -58,9 +62,12 @@ final class ConflictMessages {
                 : List.of();
         return crossTypeDuplicates.isEmpty()
                 ? findTypeConflict(indexEntry, family.type())
-                        .map(other ->
-                                TypeConflictMessage.format(family, other.byKey().firstKey(), other.type()))
+                        .map(other -> TypeConflictMessage.format(family, firstGroupOf(other), other.type()))
                 : Optional.of(formatDuplicateMessage(stored, crossTypeDuplicates.get(0)));
+    }
+
+    private static GroupingKey firstGroupOf(FamilyIndexEntry.TypedGroups groups) {
+        return Objects.requireNonNull(groups.byKey().firstKey());
     }
 
     /** Returns the groups that use the metric name with a different type, preferring an incompatible type. */
@@ -72,11 +79,11 @@ final class ConflictMessages {
     }
 
     /** Returns the message for a push that would hide a series that the group {@code other} already exposed. */
-    String describeHiddenSeries(GroupingKey key, GroupingKey other, String name) {
+    Reason describeHiddenSeries(GroupingKey key, GroupingKey other, String name) {
         return formatDuplicateMessage(groups.requireFamily(key, name), other);
     }
 
-    private Optional<String> describeEarlierDuplicate(
+    private Optional<Reason> describeEarlierDuplicate(
             FamilyIndexEntry indexEntry, GroupingKey key, GroupFamily stored) {
         for (GroupingKey duplicate : duplicateSearch.findWithSameType(indexEntry, key, stored, false)) {
             GroupFamily other = groups.requireFamily(duplicate, indexEntry.name());
@@ -87,20 +94,23 @@ final class ConflictMessages {
         return Optional.empty();
     }
 
-    private String formatDuplicateMessage(GroupFamily stored, GroupingKey holder) {
-        return "collected metric \"" + stored.name() + "\" "
-                + Label.format(findFirstSharedSeries(stored, groups.requireFamily(holder, stored.name())))
-                + " was collected before with the same name and label values: group " + holder
-                + " holds this series";
+    private Reason formatDuplicateMessage(GroupFamily stored, GroupingKey holder) {
+        return Reason.of(
+                "collected metric \"%s\" %s was collected before with the same name and label values: %s holds this series",
+                ReasonParts.metric(stored.name()),
+                ReasonParts.labels(findFirstSharedSeries(stored, groups.requireFamily(holder, stored.name()))),
+                ReasonParts.otherGroup(holder));
     }
 
-    private Optional<String> describeNameClash(FamilyIndexEntry indexEntry) {
+    private Optional<Reason> describeNameClash(FamilyIndexEntry indexEntry) {
         return NameClashResolver.findClashes(indexEntry, byName).stream()
                 .filter(other -> NameClashResolver.precedes(other, indexEntry))
                 .findFirst()
-                .map(other -> NameClashes.formatCollision(
-                                indexEntry.name(), indexEntry.type(), other.name(), other.type())
-                        + " in group " + other.exposedGroups().get(0).byKey().firstKey());
+                .map(other -> Reason.of(
+                        "%s in %s",
+                        NameClashes.formatCollision(indexEntry.name(), indexEntry.type(), other.name(), other.type()),
+                        ReasonParts.otherGroup(
+                                firstGroupOf(other.exposedGroups().get(0)))));
     }
 
     private List<Label> findFirstSharedSeries(GroupFamily first, GroupFamily second) {

@@ -1,10 +1,12 @@
 package dev.quorumgate.state.delta;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.WorkAllowance;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.view.EntryWorkLimiter;
+import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
 
 /**
@@ -470,6 +472,15 @@ public final class EntryFormat {
      */
     public boolean sharesTablesAmongJobs() {
         return number >= LogFormat.FAIR_SHARES;
+    }
+
+    /** Returns a reason as this format stores it. Older entries store only its text. */
+    public Reason toStored(Reason reason) {
+        return number >= LogFormat.FAIR_SHARES ? reason : reason.untyped();
+    }
+
+    public Group.Failure toStored(Group.Failure failure) {
+        return new Group.Failure(failure.timeNanos(), toStored(failure.reason()), failure.source());
     }
 
     /**

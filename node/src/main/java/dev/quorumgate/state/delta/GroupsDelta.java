@@ -1,5 +1,6 @@
 package dev.quorumgate.state.delta;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreePath;
 import dev.quorumgate.metrics.model.FamilyMetadata;
@@ -132,7 +133,7 @@ public final class GroupsDelta {
     }
 
     /** Returns an error message if the key is too long to match against the patterns of the active or pending rules. */
-    public Optional<String> checkKeyLength(GroupingKey key) {
+    public Optional<Reason> checkKeyLength(GroupingKey key) {
         return rules.document()
                 .checkKeyLength(key)
                 .or(() -> backlog.rules().flatMap(next -> next.document().checkKeyLength(key)));
@@ -252,18 +253,23 @@ public final class GroupsDelta {
      * null otherwise.
      */
     @Nullable
-    String checkLimits(Savepoint before, StoreLimits limits) {
+    Reason checkLimits(Savepoint before, StoreLimits limits) {
         if (byKey.size() > limits.groups() && byKey.size() > before.byKey.size()) {
-            return "the limit of stored groups is reached: there are " + before.byKey.size() + ", the limit is "
-                    + limits.groups() + " (--limit.groups); delete groups that are not needed, or raise it";
+            return Reason.of(
+                    "the limit of stored groups is reached: %sthe limit is %s (--limit.groups); delete groups that are not needed, or raise it",
+                    aboutAllGroups("there are " + before.byKey.size() + ", "), limits.groups());
         }
         if (seriesCount > limits.series() && seriesCount > before.seriesCount) {
-            return "the limit of stored series is reached: there are " + before.seriesCount + ", there would be "
-                    + seriesCount + ", the limit is " + limits.series()
-                    + " (--limit.series; it counts the two time series of each group); push fewer series, delete groups"
-                    + " that are not needed, or raise it";
+            return Reason.of(
+                    "the limit of stored series is reached: %sthe limit is %s (--limit.series; it counts the two time series of each group); push fewer series, delete groups that are not needed, or raise it",
+                    aboutAllGroups("there are " + before.seriesCount + ", there would be " + seriesCount + ", "),
+                    limits.series());
         }
         return null;
+    }
+
+    private static Reason aboutAllGroups(String text) {
+        return Reason.of(new Reason.Part(Reason.Audience.ALL_GROUPS, "", text, ""));
     }
 
     /**
@@ -362,7 +368,10 @@ public final class GroupsDelta {
         Group old = groupOrEmpty(key, sequence);
         // A failure renews the TTL of a group that only records failures, but must not keep old metrics from expiring.
         long renewal = old.wasPushed() ? old.renewedNanos() : rules.renewalTimeNanos();
-        putGroup(old.toBuilder().failure(failure).renewedNanos(renewal).build());
+        putGroup(old.toBuilder()
+                .failure(format().toStored(failure))
+                .renewedNanos(renewal)
+                .build());
     }
 
     /** Records that a stored group contains totals from OTLP exports. */

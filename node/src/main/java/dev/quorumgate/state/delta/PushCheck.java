@@ -1,5 +1,6 @@
 package dev.quorumgate.state.delta;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.Outcome;
@@ -44,9 +45,10 @@ public final class PushCheck {
 
     private @Nullable Refusal validate(GroupingKey key) {
         if (delta.nameIndex().isComparisonLimitExceeded()) {
-            return new Refusal(Outcome.Cause.INCONSISTENT, LegacyDuplicateSearch.LIMIT_EXCEEDED_MESSAGE);
+            return new Refusal(
+                    Outcome.Cause.INCONSISTENT, Reason.of("%s", LegacyDuplicateSearch.LIMIT_EXCEEDED_MESSAGE));
         }
-        String limitError = delta.checkLimits(savepoint, limits);
+        Reason limitError = delta.checkLimits(savepoint, limits);
         if (limitError != null) {
             return new Refusal(Outcome.Cause.LIMIT, limitError);
         }

@@ -1,6 +1,8 @@
 package dev.quorumgate.state.entry;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.MetricFamily;
+import dev.quorumgate.metrics.model.ReasonParts;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.FamilyOrigin;
 import dev.quorumgate.state.command.Outcome;
@@ -79,8 +81,9 @@ public final class PushTransaction {
             if (families > Math.max(limit, stored)) {
                 return new Refusal(
                         Outcome.Cause.TOO_LARGE,
-                        "the group would have " + families + " metric names, and the limit is " + limit
-                                + "; use labels instead of names, or spread the metrics over several groups");
+                        Reason.of(
+                                "the group would have %s metric names, and the limit is %s; use labels instead of names, or spread the metrics over several groups",
+                                families, limit));
             }
         }
         return new PushCheck(delta, push.checked(), push.limits())
@@ -103,9 +106,9 @@ public final class PushTransaction {
                     && (family.metricCount() > 0 || push.scope() == Command.Scope.NAMED_FAMILIES)) {
                 return new Refusal(
                         Outcome.Cause.INCONSISTENT,
-                        "the push would overwrite \"" + family.name() + "\", which is a total of OTLP exports in this"
-                                + " group; rename the metric, push to another group, or delete the metric first."
-                                + " To add pushes to the total, set 'aggregate: true' in a rule");
+                        Reason.of(
+                                "the push would overwrite \"%s\", which is a total of OTLP exports in this group; rename the metric, push to another group, or delete the metric first. To add pushes to the total, set 'aggregate: true' in a rule",
+                                ReasonParts.metric(family.name())));
             }
         }
         return null;
@@ -190,7 +193,11 @@ public final class PushTransaction {
         return old.failure().timeNanos() >= failedAtNanos
                         || (!entry.format().tracksImports() && delta.group(old.key()) != null)
                 ? old.failure()
-                : new Group.Failure(failedAtNanos, "refused by the gateway that it was imported from", push.source());
+                : entry.format()
+                        .toStored(new Group.Failure(
+                                failedAtNanos,
+                                Reason.of("refused by the gateway that it was imported from"),
+                                push.source()));
     }
 
     /** Returns the names of the stored families that a POST includes without any series. */

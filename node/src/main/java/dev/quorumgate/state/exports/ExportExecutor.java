@@ -1,6 +1,7 @@
 package dev.quorumgate.state.exports;
 
 import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
@@ -46,7 +47,8 @@ public final class ExportExecutor {
             "their process started before one that the cluster has forgotten, so they may have counted already."
                     + " Raise --otlp.sender-memory, send deltas, or check the clock of the sender";
 
-    private static final Refusal NO_ROOM = new Refusal(Outcome.Cause.LIMIT, Outcome.SendersFull.REASON);
+    private static final Refusal NO_ROOM =
+            new Refusal(Outcome.Cause.LIMIT, Reason.of("%s", Outcome.SendersFull.REASON));
 
     private final EntryContext entry;
     private final Caller caller;
@@ -87,7 +89,7 @@ public final class ExportExecutor {
 
     public static Outcome apply(EntryContext entry, Caller caller, Command.Export export) {
         GroupsDelta delta = entry.groups();
-        Optional<String> keyLengthError = delta.checkKeyLength(export.key());
+        Optional<Reason> keyLengthError = delta.checkKeyLength(export.key());
         if (keyLengthError.isPresent()) {
             return new Outcome.Rejected(Outcome.Cause.TOO_LARGE, keyLengthError.get(), 0);
         }
@@ -119,12 +121,12 @@ public final class ExportExecutor {
         boolean mustRetry =
                 pointsWithoutRoom > 0 && export.id() == 0 && refused.isEmpty() && senders.skippedPointCount() == 0;
         refused = refused.plus(mustRetry ? 0 : pointsWithoutRoom, NO_ROOM.reason());
-        RefusedPoints lost = refused.plus(senders.skippedPointCount(), EVICTED_SENDER_MESSAGE);
+        RefusedPoints lost = refused.plus(senders.skippedPointCount(), Reason.of(EVICTED_SENDER_MESSAGE));
         RefusedPoints failedPoints = aggregator.selectPointsThatFailJob(refused, lost);
         if (!failedPoints.isEmpty() && delta.group(key) != null) {
             delta.recordFailure(
                     key,
-                    new Group.Failure(entry.timeNanos(), failedPoints.formatMessage(), export.source()),
+                    new Group.Failure(entry.timeNanos(), failedPoints.toReason(), export.source()),
                     caller.sequence());
         }
         if (hasStored) {

@@ -2,7 +2,6 @@ package dev.quorumgate.state.exports;
 
 import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
 import dev.quorumgate.metrics.model.GroupingKey;
-import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.model.RefusedPoints;
@@ -79,7 +78,7 @@ final class LogFormat7ExportAggregator implements ExportAggregator {
                         computeDelta(
                                 slice.metric().streams().get(slice.positions().get(i)), point.value()));
             } catch (NotAddableException e) {
-                throw e.withMetricName(family.name() + Label.format(point.labels()));
+                throw e.withSeries(family.name(), point.labels());
             }
         }
         return deltas.build(family.metadata());

@@ -182,7 +182,10 @@ final class ProcessExport implements ExportAggregator {
         List<Warning> allWarnings =
                 new ArrayList<>(export.process().orElseThrow().warnings());
         allWarnings.addAll(warnings.values());
-        export.refused().reasons().forEach(reason -> allWarnings.add(new Warning(Warning.Kind.INVALID, reason)));
+        export.refused()
+                .reasons()
+                .forEach(reason -> allWarnings.add(
+                        new Warning(Warning.Kind.INVALID, entry.format().toStored(reason))));
         if (senders.skippedPointCount() > 0) {
             allWarnings.add(new Warning(Warning.Kind.FORGOTTEN, ""));
         }

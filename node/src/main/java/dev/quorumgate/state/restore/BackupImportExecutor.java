@@ -1,5 +1,6 @@
 package dev.quorumgate.state.restore;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -69,7 +70,7 @@ public final class BackupImportExecutor {
     }
 
     public Outcome apply() {
-        Optional<String> keyLengthError = entry.groups().checkKeyLength(push.key());
+        Optional<Reason> keyLengthError = entry.groups().checkKeyLength(push.key());
         if (keyLengthError.isPresent()) {
             return new Outcome.Rejected(Outcome.Cause.TOO_LARGE, keyLengthError.get(), 0);
         }
@@ -77,8 +78,9 @@ public final class BackupImportExecutor {
             // Later pushes would look older than the backup.
             return new Outcome.Rejected(
                     Outcome.Cause.INCONSISTENT,
-                    "the backup is from " + Instant.EPOCH.plusNanos(saved.savedAtNanos())
-                            + ", which is later than the clock of this cluster; import it after that time, or use 'backup restore'",
+                    Reason.of(
+                            "the backup is from %s, which is later than the clock of this cluster; import it after that time, or use 'backup restore'",
+                            Instant.EPOCH.plusNanos(saved.savedAtNanos())),
                     0);
         }
         GroupBackupState.TotalsContext totals =
@@ -87,7 +89,7 @@ public final class BackupImportExecutor {
             return importSenders(totals.senders());
         }
         if (totals.needsRule() && !hasAggregationSetting()) {
-            return new Outcome.Rejected(Outcome.Cause.NOT_ADDABLE, MISSING_RULE_MESSAGE, 0);
+            return new Outcome.Rejected(Outcome.Cause.NOT_ADDABLE, Reason.of(MISSING_RULE_MESSAGE), 0);
         }
         Group group = buildGroup();
         boolean isStored = !(restoresFullState && saved.isTombstone())
@@ -168,7 +170,9 @@ public final class BackupImportExecutor {
                 Group.empty(saved.isRenamed() ? Totals.withDefaultInstance(key) : key, caller.sequence()).toBuilder()
                         .key(key)
                         .recordPush(caller.sequence(), times.pushedAtNanos())
-                        .failure(new Group.Failure(times.failedAtNanos(), saved.failureReason(), saved.failureSource()))
+                        .failure(entry.format()
+                                .toStored(new Group.Failure(
+                                        times.failedAtNanos(), saved.failureReason(), saved.failureSource())))
                         .sources(new RecentPushers(saved.replacedBy(), "", 0))
                         .runs(buildRunHistory());
         if (restoresFullState) {
@@ -194,7 +198,9 @@ public final class BackupImportExecutor {
                                 run.startNanos(),
                                 run.id(),
                                 run.value(),
-                                run.detail(),
+                                entry.format()
+                                        .toStored(new Reason(run.detail()))
+                                        .stored(),
                                 run.source(),
                                 restoresFullState ? run.host() : ""))
                         .stream())

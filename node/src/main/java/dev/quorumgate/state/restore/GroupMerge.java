@@ -1,6 +1,7 @@
 package dev.quorumgate.state.restore;
 
 import dev.quorumgate.common.text.CodePointOrder;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -244,9 +245,9 @@ final class GroupMerge {
         } else if (current != null && current.origin().isExport()) {
             mergeTotals(group, saved, Aggregation.DEFAULT);
         } else if (saved.origin() == FamilyOrigin.EXPORTED_TOTAL) {
-            throw new NotAddableException(
-                    "\"" + saved.name()
-                            + "\" was a total of OTLP exports, but a client has pushed that name since; delete the pushed metric first");
+            throw new NotAddableException(Reason.of(
+                    "\"%s\" was a total of OTLP exports, but a client has pushed that name since; delete the pushed metric first",
+                    saved.name()));
         } else if (hasNewerPut) {
             skipReplacedFamily(saved);
         } else {
@@ -342,9 +343,9 @@ final class GroupMerge {
                 && RestoredTotalsMerger.hasCreationTime(family)
                 && overlapping.metricCount() > 0
                 && !RestoredTotalsMerger.hasCreationTime(overlapping)) {
-            throw new NotAddableException("\"" + saved.name()
-                    + "\" was imported after its deletion, and it is unknown which of the deleted counts it contains;"
-                    + " delete the imported metric first, or push the missing counts");
+            throw new NotAddableException(Reason.of(
+                    "\"%s\" was imported after its deletion, and it is unknown which of the deleted counts it contains; delete the imported metric first, or push the missing counts",
+                    saved.name()));
         }
         RestoredTotalsMerger result = RestoredTotalsMerger.merge(
                 family.withType(type),
@@ -360,11 +361,9 @@ final class GroupMerge {
         }
         if (result.hasAdded()) {
             if (!mayAddToExports && current.origin().isExport()) {
-                throw new NotAddableException("\"" + saved.name()
-                        + "\" would be counted twice, because a process that was running at the time of the backup has"
-                        + " since sent its cumulative values here; keep the current totals, or delete all groups of"
-                        + " the job and import them before the next export, which loses what other processes have"
-                        + " counted since the backup");
+                throw new NotAddableException(Reason.of(
+                        "\"%s\" would be counted twice, because a process that was running at the time of the backup has since sent its cumulative values here; keep the current totals, or delete all groups of the job and import them before the next export, which loses what other processes have counted since the backup",
+                        saved.name()));
             }
             effects.add(BackupEffect.ADDED);
         }
@@ -530,7 +529,8 @@ final class GroupMerge {
                 - removed.size();
         int limit = entry.format().metricNamesMax(restorable.metrics().size());
         if (newNames > 0 && pushedFamilies(current).count() + newNames > limit) {
-            return new Refusal(Outcome.Cause.TOO_LARGE, "the group would have more than " + limit + " metric names");
+            return new Refusal(
+                    Outcome.Cause.TOO_LARGE, Reason.of("the group would have more than %s metric names", limit));
         }
         DeletedGroup deleted = restorable.isBackup() ? entry.trash().findGroup(current.key()) : null;
         if (deleted != null && !current.wasPushed() && deleted.group().pushTimeNanos() > savedGroup.pushTimeNanos()) {

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.restore;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
@@ -34,16 +35,16 @@ public final class LogFormat8GroupRestorer {
 
     public Outcome apply() {
         return RestoreLoop.run(entry, caller, command.keys(), (key, sequence) -> {
-            String skipReason = tryRestoreGroup(key, sequence);
+            Reason skipReason = tryRestoreGroup(key, sequence);
             return skipReason == null ? RestoreLoop.restoredOutcome() : RestoreLoop.skippedOutcome(key, skipReason);
         });
     }
 
     /** Restores one group, and returns null on success or the reason why the group was skipped. */
-    private @Nullable String tryRestoreGroup(GroupingKey key, long sequence) {
+    private @Nullable Reason tryRestoreGroup(GroupingKey key, long sequence) {
         DeletedGroup deleted = entry.trash().findGroup(key);
         if (deleted == null) {
-            return "it is not in the trash";
+            return Reason.of("it is not in the trash");
         }
         GroupingKey current = delta.resolveKey(key);
         GroupingKey target = wasPushed(current)
@@ -55,7 +56,7 @@ public final class LogFormat8GroupRestorer {
                                         .map(GroupFamily::family)
                                         .toList());
         if (wasPushed(target)) {
-            return "it was pushed again after its deletion";
+            return Reason.of("it was pushed again after its deletion");
         }
         entry.workMeter().exemptEarlierWork();
         delta.nameIndex().limitComparisons(true);

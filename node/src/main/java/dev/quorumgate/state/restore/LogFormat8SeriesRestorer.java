@@ -1,5 +1,6 @@
 package dev.quorumgate.state.restore;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.Aggregation;
@@ -61,7 +62,8 @@ public final class LogFormat8SeriesRestorer {
     public Outcome apply() {
         DeletedGroup deleted = entry.trash().findDeletedSeries(command.key(), command.deletionId());
         if (deleted == null) {
-            return new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "the series are no longer in the trash", 0);
+            return new Outcome.Rejected(
+                    Outcome.Cause.INCONSISTENT, Reason.of("the series are no longer in the trash"), 0);
         }
         if (!hasGroup()) {
             return UndoExecutor.NO_GROUP.toOutcome(0);

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.restore;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.entry.Caller;
@@ -44,10 +45,10 @@ final class RestoreLoop {
     }
 
     static Optional<Outcome.Restored> restoredOutcome() {
-        return Optional.of(new Outcome.Restored(1, 0, ""));
+        return Optional.of(new Outcome.Restored(1, 0, Reason.NONE));
     }
 
-    static Optional<Outcome.Restored> skippedOutcome(GroupingKey key, String reason) {
-        return Optional.of(new Outcome.Restored(0, 1, key + ": " + reason));
+    static Optional<Outcome.Restored> skippedOutcome(GroupingKey key, Reason reason) {
+        return Optional.of(new Outcome.Restored(0, 1, Reason.of("%s: %s", key, reason)));
     }
 }

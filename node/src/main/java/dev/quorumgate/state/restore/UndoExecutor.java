@@ -1,5 +1,6 @@
 package dev.quorumgate.state.restore;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
@@ -22,8 +23,8 @@ import java.util.Optional;
  * merges them into the current groups. Single-use.
  */
 public final class UndoExecutor {
-    static final Refusal NO_GROUP =
-            new Refusal(Outcome.Cause.INCONSISTENT, "the group was deleted or has expired since; restore it first");
+    static final Refusal NO_GROUP = new Refusal(
+            Outcome.Cause.INCONSISTENT, Reason.of("the group was deleted or has expired since; restore it first"));
 
     // The limits on the series that one chunk compares with current series. Part of the log format.
     private static final int SERIES_MAX = 1000;
@@ -53,7 +54,7 @@ public final class UndoExecutor {
                     ? entry.trash().findGroup(key, deletions.next())
                     : entry.trash().findGroup(key);
             return deleted == null
-                    ? RestoreLoop.skippedOutcome(key, "it is not in the trash")
+                    ? RestoreLoop.skippedOutcome(key, Reason.of("it is not in the trash"))
                     : restoreGroup(deleted, command, sequence);
         });
     }
@@ -65,7 +66,7 @@ public final class UndoExecutor {
         entry.workMeter().spendExempt(deleted.group().families().size(), 0);
         Group current = resolveTargetGroup(key);
         if (deleted.isReplacedBy(current, holdsTotals(deleted))) {
-            return RestoreLoop.skippedOutcome(key, "it was pushed again after its deletion");
+            return RestoreLoop.skippedOutcome(key, Reason.of("it was pushed again after its deletion"));
         }
         boolean wasStored = deleted.undoState().runLocation() == DeletedGroup.RunLocation.STORED;
         RestoreChunk chunk =
@@ -104,7 +105,8 @@ public final class UndoExecutor {
     public Outcome restoreSeries(Command.RestoreSeries command) {
         DeletedGroup deleted = entry.trash().findDeletedSeries(command.key(), command.deletionId());
         if (deleted == null) {
-            return new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "the series are no longer in the trash", 0);
+            return new Outcome.Rejected(
+                    Outcome.Cause.INCONSISTENT, Reason.of("the series are no longer in the trash"), 0);
         }
         if (!delta.groupOrEmpty(delta.resolveKey(command.key()), 0).wasPushed()) {
             return NO_GROUP.toOutcome(0);

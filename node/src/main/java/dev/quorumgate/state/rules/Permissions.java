@@ -127,6 +127,16 @@ public final class Permissions {
         return new Permissions(rules, userNames, grants, matcher, false);
     }
 
+    /** Returns whether the node asks for no credentials, so that the client cannot log in. */
+    public boolean hasNoLogin() {
+        return userNames.isEmpty();
+    }
+
+    /** Returns whether the client is denied details only because nothing identifies it, and no rule restricts it. */
+    public boolean isOpenGateway() {
+        return hasNoLogin() && !allowsDetails;
+    }
+
     /** Returns the rules that grant these permissions, or no rules if access is unrestricted. */
     public Rules rules() {
         return rules;

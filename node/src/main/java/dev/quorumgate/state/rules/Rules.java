@@ -1,5 +1,6 @@
 package dev.quorumgate.state.rules;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
@@ -321,10 +322,11 @@ public final class Rules {
     }
 
     /** Returns an error message if the grouping key is too long to match against the rules' regular expressions. */
-    public Optional<String> checkKeyLength(GroupingKey key) {
+    public Optional<Reason> checkKeyLength(GroupingKey key) {
         return programSize > 0 && key.encoded().length > MATCHED_KEY_BYTES_MAX
-                ? Optional.of("the grouping key has " + key.encoded().length + " bytes; the limit is "
-                        + MATCHED_KEY_BYTES_MAX + " while the rules have regular expressions")
+                ? Optional.of(Reason.of(
+                        "the grouping key has %s bytes; the limit is %s while the rules have regular expressions",
+                        key.encoded().length, MATCHED_KEY_BYTES_MAX))
                 : Optional.empty();
     }
 

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.runs;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.Hash64;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,7 +15,8 @@ import java.util.stream.Stream;
  * @param id the result of {@link #hashRunId} or {@link #idFromIdempotencyKey}, or 0 if the run has no ID
  * @param value the exit code, or the value that met the failure condition. For {@link Kind#EXPORTED}, the Unix seconds
  *     at which the process's values last changed, or 0 if unknown
- * @param detail the failure condition, the reason for the refusal, or why a ping's result could not be read
+ * @param detail the failure condition, the reason for the refusal, or why a ping's result could not be read. A
+ *     reason is in its {@linkplain Reason#stored stored} form
  * @param source the client's address
  * @param host the host name that the client reported, possibly empty
  */
@@ -96,6 +98,11 @@ public record Run(
 
     public static boolean isClientRunId(long id) {
         return (id & 1) == 1;
+    }
+
+    /** Returns the reason for a refusal or for an unreadable result, which older runs no longer have. */
+    public Reason reason() {
+        return new Reason(detail);
     }
 
     public boolean isPing() {

@@ -204,7 +204,8 @@ public record RunHistory(
         for (RecordedWarning recorded : warnings) {
             hash = Hash64.mix(
                     Hash64.mix(hash, recorded.timeNanos),
-                    Hash64.of(recorded.warning.kind() + recorded.warning.subject()));
+                    Hash64.of(
+                            recorded.warning.kind() + recorded.warning.detail().stored()));
         }
         return hash(
                 pingSettings.isEmpty()

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.view;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.command.Outcome;
@@ -210,22 +211,37 @@ public record ActiveRules(
                         seriesOfGroup.getAsLong() > limits.series()
                                 ? Outcome.Cause.TOO_LARGE
                                 : Outcome.Cause.RULE_LIMIT,
-                        describeRule(i) + " has max_series: " + limits.series() + "; its groups have " + old.series
-                                + " and would have " + current.series
-                                + ". Store fewer series, or raise the limit");
+                        Reason.of(
+                                "%s has max_series: %s%s. Store fewer series, or raise the limit",
+                                describeRule(i),
+                                limits.series(),
+                                aboutRule(
+                                        i,
+                                        "; its groups have " + old.series + " and would have " + current.series,
+                                        "")));
             }
             if (current.groups > limits.groups() && current.groups > old.groups) {
                 return new Refusal(
                         Outcome.Cause.RULE_LIMIT,
-                        describeRule(i) + " has max_groups: " + limits.groups() + "; it matches " + old.groups
-                                + " already. Delete groups, or raise the limit");
+                        Reason.of(
+                                "%s has max_groups: %s%s. Delete groups, or raise the limit",
+                                describeRule(i),
+                                limits.groups(),
+                                aboutRule(i, "; it matches " + old.groups + " already", "")));
             }
         }
         return null;
     }
 
-    private String describeRule(int position) {
-        return "rule " + (position + 1) + " " + document.list().get(position).selector();
+    private Reason describeRule(int position) {
+        String rule = "rule " + (position + 1);
+        return aboutRule(position, rule + " " + document.list().get(position).selector(), "shared " + rule);
+    }
+
+    /** A rule's selector and usage tell of all groups that it matches. */
+    private Reason aboutRule(int position, String text, String substitute) {
+        return Reason.of(new Reason.Part(
+                Reason.Audience.RULE, document.list().get(position).selector().toString(), text, substitute));
     }
 
     private static long computeHash(Rules document, long version, ExpiryClock clock, List<Long> scheduledSince) {

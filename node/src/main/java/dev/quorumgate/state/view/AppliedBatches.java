@@ -1,7 +1,7 @@
 package dev.quorumgate.state.view;
 
 import dev.quorumgate.common.text.CodePointOrder;
-import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.RefusedPoints;
@@ -124,7 +124,7 @@ public final class AppliedBatches {
                                 rejected.cause(), truncateReason(rejected.reason(), reasons++), rejected.position()));
             } else if (kept.get(i) instanceof Outcome.Exported exported
                     && !exported.refused().isEmpty()) {
-                String reason = truncateReason(exported.refused().reasons().get(0), reasons++);
+                Reason reason = truncateReason(exported.refused().reasons().get(0), reasons++);
                 kept.set(
                         i,
                         new Outcome.Exported(
@@ -137,9 +137,9 @@ public final class AppliedBatches {
         return List.copyOf(kept);
     }
 
-    private static String truncateReason(String reason, int earlierReasons) {
+    private static Reason truncateReason(Reason reason, int earlierReasons) {
         return earlierReasons < REASONS_MAX
-                ? Utf16.truncate(reason, REASON_LENGTH_MAX)
-                : "the reason was lost with the leader; send the request again to see it";
+                ? reason.truncate(REASON_LENGTH_MAX)
+                : Reason.of("the reason was lost with the leader; send the request again to see it");
     }
 }

@@ -1,6 +1,6 @@
 package dev.quorumgate.state.view;
 
-import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -56,13 +56,13 @@ public record Group(
      * @param reason the error message for the client, truncated to {@link #REASON_LENGTH_MAX} characters
      * @param source the client's address
      */
-    public record Failure(long timeNanos, String reason, String source) {
+    public record Failure(long timeNanos, Reason reason, String source) {
         public static final int REASON_LENGTH_MAX = 2000;
 
-        public static final Failure NEVER = new Failure(0, "", "");
+        public static final Failure NEVER = new Failure(0, Reason.NONE, "");
 
         public Failure {
-            reason = Utf16.truncate(reason, REASON_LENGTH_MAX);
+            reason = reason.truncate(REASON_LENGTH_MAX);
         }
     }
 

@@ -1,10 +1,11 @@
 package dev.quorumgate.state.view;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.sum.NotAddableException;
 import dev.quorumgate.state.command.Outcome;
 
 /** The cause of a refused push. {@code reason} is the error message for the client. */
-public record Refusal(Outcome.Cause cause, String reason) {
+public record Refusal(Outcome.Cause cause, Reason reason) {
 
     /**
      * Converts this refusal to a command outcome.
@@ -16,8 +17,7 @@ public record Refusal(Outcome.Cause cause, String reason) {
     }
 
     public static Refusal from(NotAddableException e) {
-        return new Refusal(
-                e.isTooLarge() ? Outcome.Cause.TOO_LARGE : Outcome.Cause.NOT_ADDABLE, String.valueOf(e.getMessage()));
+        return new Refusal(e.isTooLarge() ? Outcome.Cause.TOO_LARGE : Outcome.Cause.NOT_ADDABLE, e.reason());
     }
 
     /**
@@ -30,8 +30,9 @@ public record Refusal(Outcome.Cause cause, String reason) {
         }
         return new Refusal(
                 Outcome.Cause.TOO_LARGE,
-                "the request needs so much work that it would delay all other pushes: "
-                        + describeCause(exceeded.kind()));
+                Reason.of(
+                        "the request needs so much work that it would delay all other pushes: %s",
+                        Reason.ofPublic(describeCause(exceeded.kind()))));
     }
 
     private static String describeCause(EntryWorkLimiter.Kind kind) {

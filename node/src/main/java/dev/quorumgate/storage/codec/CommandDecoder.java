@@ -1,6 +1,7 @@
 package dev.quorumgate.storage.codec;
 
 import com.google.protobuf.ByteString;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -74,13 +75,16 @@ final class CommandDecoder {
                 RecordFailure failure = command.getRecordFailure();
                 yield new Command.RecordFailure(
                         decode(failure.getKey()),
-                        failure.getReason(),
+                        Reason.fromMessage(failure.getReason(), failure.getTypedReason()),
                         decode(failure.getLimits()),
                         failure.getSource());
             }
             case NOTE_REFUSAL -> {
                 NoteRefusal note = command.getNoteRefusal();
-                yield new Command.RecordRefusal(decode(note.getKey()), note.getReason(), note.getSource());
+                yield new Command.RecordRefusal(
+                        decode(note.getKey()),
+                        Reason.fromMessage(note.getReason(), note.getTypedReason()),
+                        note.getSource());
             }
             case PING -> decode(command.getPing());
             case EXPORT -> decode(command.getExport());
@@ -163,9 +167,9 @@ final class CommandDecoder {
                 ping.getOutput(),
                 ping.getHost(),
                 RulesCodec.decodeSettings(ping.getSettings()),
-                ping.getMistake(),
-                ping.getScheduleError(),
-                ping.getFailureReason(),
+                Reason.fromMessage(ping.getMistake(), ping.getTypedMistake()),
+                Reason.fromMessage(ping.getScheduleError(), ping.getTypedScheduleError()),
+                Reason.fromMessage(ping.getFailureReason(), ping.getTypedFailureReason()),
                 ping.getChecked(),
                 decode(ping.getLimits()),
                 ping.getSource());

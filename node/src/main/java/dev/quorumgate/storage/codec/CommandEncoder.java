@@ -45,7 +45,8 @@ final class CommandEncoder implements Command.Visitor<dev.quorumgate.proto.log.C
     public dev.quorumgate.proto.log.Command visitRecordFailure(Command.RecordFailure failure) {
         RecordFailure.Builder encoded = RecordFailure.newBuilder()
                 .setKey(encode(failure.key()))
-                .setReason(failure.reason())
+                .setReason(failure.reason().text())
+                .setTypedReason(failure.reason().storedIfTyped())
                 .setSource(failure.source());
         if (!failure.limits().equals(StoreLimits.UNLIMITED)) {
             encoded.setLimits(encode(failure.limits()));
@@ -58,7 +59,8 @@ final class CommandEncoder implements Command.Visitor<dev.quorumgate.proto.log.C
         return newCommandBuilder()
                 .setNoteRefusal(NoteRefusal.newBuilder()
                         .setKey(encode(refusal.key()))
-                        .setReason(refusal.reason())
+                        .setReason(refusal.reason().text())
+                        .setTypedReason(refusal.reason().storedIfTyped())
                         .setSource(refusal.source()))
                 .build();
     }
@@ -74,9 +76,12 @@ final class CommandEncoder implements Command.Visitor<dev.quorumgate.proto.log.C
                         .setOutput(ping.output())
                         .setSettings(RulesCodec.encodeSettings(ping.settings()))
                         .setHost(ping.host())
-                        .setMistake(ping.error())
-                        .setScheduleError(ping.scheduleError())
-                        .setFailureReason(ping.failureReason())
+                        .setMistake(ping.error().text())
+                        .setTypedMistake(ping.error().storedIfTyped())
+                        .setScheduleError(ping.scheduleError().text())
+                        .setTypedScheduleError(ping.scheduleError().storedIfTyped())
+                        .setFailureReason(ping.failureReason().text())
+                        .setTypedFailureReason(ping.failureReason().storedIfTyped())
                         .setChecked(ping.checked())
                         .setLimits(encode(ping.limits()))
                         .setSource(ping.source()))

@@ -2,6 +2,7 @@ package dev.quorumgate.storage.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.proto.log.Deletion;
 import dev.quorumgate.proto.log.SavedGroup.Settings;
 import dev.quorumgate.state.command.DeletionKind;
@@ -28,7 +29,7 @@ public final class GroupBackupStateCodec {
                 .putAllFamilyTimes(saved.familyTimes())
                 .putAllRunGauges(saved.runGauges())
                 .setOutput(saved.output())
-                .setFailureReason(saved.failureReason())
+                .setFailureReason(saved.failureReason().stored())
                 .setFailureSource(saved.failureSource())
                 .setReplacedBy(saved.replacedBy())
                 .setOldestPushNanos(saved.oldestPushNanos())
@@ -90,7 +91,7 @@ public final class GroupBackupStateCodec {
                                 run.getHost()))
                         .toList(),
                 saved.getOutput(),
-                saved.getFailureReason(),
+                new Reason(saved.getFailureReason()),
                 saved.getFailureSource(),
                 saved.getReplacedBy(),
                 saved.getOldestPushNanos(),

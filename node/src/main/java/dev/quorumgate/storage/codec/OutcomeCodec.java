@@ -2,6 +2,7 @@ package dev.quorumgate.storage.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.proto.log.Outcomes;
 import dev.quorumgate.proto.log.Restored;
 import dev.quorumgate.state.command.Hint;
@@ -46,7 +47,8 @@ public final class OutcomeCodec {
     private static dev.quorumgate.proto.log.Outcome encode(Outcome outcome) {
         dev.quorumgate.proto.log.Outcome.Builder encoded = dev.quorumgate.proto.log.Outcome.newBuilder();
         if (outcome instanceof Outcome.Rejected rejected) {
-            encoded.setRejectedBecause(rejected.reason())
+            encoded.setRejectedBecause(rejected.reason().text())
+                    .setTypedReason(rejected.reason().storedIfTyped())
                     .setRejectedCause(encode(rejected.cause()))
                     .setRejectedPosition(rejected.position());
         } else if (outcome instanceof Outcome.UnexpectedCount unexpected) {
@@ -55,7 +57,8 @@ public final class OutcomeCodec {
             encoded.getRestoredBuilder()
                     .setGroups(restored.groups())
                     .setSkipped(restored.skipped())
-                    .setReason(restored.reason());
+                    .setReason(restored.reason().text())
+                    .setTypedReason(restored.reason().storedIfTyped());
         } else if (outcome instanceof Outcome.SeriesChanged changed) {
             encoded.getSeriesChangedBuilder()
                     .setDeletion(changed.deletionId())
@@ -122,7 +125,9 @@ public final class OutcomeCodec {
     private static Outcome decode(dev.quorumgate.proto.log.Outcome encoded) {
         if (encoded.hasRejectedBecause()) {
             return new Outcome.Rejected(
-                    decodeCause(encoded), encoded.getRejectedBecause(), encoded.getRejectedPosition());
+                    decodeCause(encoded),
+                    Reason.fromMessage(encoded.getRejectedBecause(), encoded.getTypedReason()),
+                    encoded.getRejectedPosition());
         }
         if (encoded.hasRefusedPoints()) {
             return new Outcome.Exported(
@@ -160,7 +165,10 @@ public final class OutcomeCodec {
     private static Outcome decodeAppliedOutcome(dev.quorumgate.proto.log.Outcome encoded) {
         if (encoded.hasRestored()) {
             Restored restored = encoded.getRestored();
-            return new Outcome.Restored(restored.getGroups(), restored.getSkipped(), restored.getReason());
+            return new Outcome.Restored(
+                    restored.getGroups(),
+                    restored.getSkipped(),
+                    Reason.fromMessage(restored.getReason(), restored.getTypedReason()));
         }
         if (encoded.hasSeriesChanged()) {
             var changed = encoded.getSeriesChanged();

@@ -1,5 +1,6 @@
 package dev.quorumgate.storage.codec;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportingProcess;
@@ -74,12 +75,19 @@ public final class PointsCodec {
     static dev.quorumgate.proto.log.RefusedPoints encode(RefusedPoints refused) {
         return dev.quorumgate.proto.log.RefusedPoints.newBuilder()
                 .setCount(refused.count())
-                .addAllReasons(refused.reasons())
+                .addAllReasons(refused.reasons().stream().map(Reason::text).toList())
+                .addAllTypedReasons(
+                        refused.reasons().stream().noneMatch(Reason::isTyped)
+                                ? List.of()
+                                : refused.reasons().stream().map(Reason::stored).toList())
                 .build();
     }
 
     static RefusedPoints decode(dev.quorumgate.proto.log.RefusedPoints refused) {
-        return new RefusedPoints(refused.getCount(), List.copyOf(refused.getReasonsList()));
+        return new RefusedPoints(
+                refused.getCount(),
+                (refused.getTypedReasonsCount() > 0 ? refused.getTypedReasonsList() : refused.getReasonsList())
+                        .stream().map(Reason::new).toList());
     }
 
     static dev.quorumgate.proto.log.ExportingProcess encodeProcess(ExportingProcess process) {
@@ -127,11 +135,11 @@ public final class PointsCodec {
     public static dev.quorumgate.proto.log.Warning encodeWarning(Warning warning) {
         return dev.quorumgate.proto.log.Warning.newBuilder()
                 .setKind(warning.kind().name())
-                .setSubject(warning.subject())
+                .setSubject(warning.detail().stored())
                 .build();
     }
 
     public static Warning decodeWarning(dev.quorumgate.proto.log.Warning warning) {
-        return new Warning(Warning.Kind.valueOf(warning.getKind()), warning.getSubject());
+        return new Warning(Warning.Kind.valueOf(warning.getKind()), new Reason(warning.getSubject()));
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorumgate.storage.rocks;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.MetricType;
@@ -122,7 +123,7 @@ final class StoreRecords {
                 .setPushSequence(group.pushSequence())
                 .setPushTimeNanos(group.pushTimeNanos())
                 .setFailureTimeNanos(group.failure().timeNanos())
-                .setFailureReason(group.failure().reason())
+                .setFailureReason(group.failure().reason().stored())
                 .setFailureSource(group.failure().source())
                 .setLastHost(group.sources().lastHost())
                 .setHostBefore(group.sources().previousHost())
@@ -143,7 +144,8 @@ final class StoreRecords {
                 record.getSince(),
                 record.getPushSequence(),
                 record.getPushTimeNanos(),
-                new Group.Failure(record.getFailureTimeNanos(), record.getFailureReason(), record.getFailureSource()),
+                new Group.Failure(
+                        record.getFailureTimeNanos(), new Reason(record.getFailureReason()), record.getFailureSource()),
                 new RecentPushers(record.getLastHost(), record.getHostBefore(), record.getHostReturns()),
                 families,
                 record.getRenewedNanos(),

@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.raft;
 
 import com.google.protobuf.TextFormat;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.PushedFamily;
@@ -161,8 +162,9 @@ final class FormatCoverageLog {
         addEntry(
                 push(TestPushes.key("g", "zone", "eu"), Command.Scope.GROUP, HIGH_LIMITS, TEXT, "g 1\n"),
                 push(TestPushes.key("h"), Command.Scope.GROUP, FEW_GROUPS, TEXT, "h 1\n"), // exceeds the group limit
-                new Command.RecordFailure(TestPushes.key("i"), "because", FEW_GROUPS, "[::1]:5"),
-                new Command.RecordFailure(TestPushes.key("g", "zone", "eu"), "because", HIGH_LIMITS, "[::1]:5"));
+                new Command.RecordFailure(TestPushes.key("i"), Reason.of("because"), FEW_GROUPS, "[::1]:5"),
+                new Command.RecordFailure(
+                        TestPushes.key("g", "zone", "eu"), Reason.of("because"), HIGH_LIMITS, "[::1]:5"));
         Command.Push good = push(TestPushes.key("j", "zone", "eu"), Command.Scope.GROUP, HIGH_LIMITS, TEXT, "j 1\n");
         Command.Push other = push(TestPushes.key("k", "zone", "us"), Command.Scope.GROUP, HIGH_LIMITS, TEXT, "k 1\n");
         Command.Push bad = push(TestPushes.key("l"), Command.Scope.GROUP, HIGH_LIMITS, TEXT, "# TYPE j counter\nj 1\n");

@@ -98,7 +98,9 @@ record RecordedLog(String name, List<LogEntry> entries, List<String> states) {
             assertThat(
                             hasWorkUnits
                                     ? formatResult(transition)
-                                    : formatResultLine(transition.next(), OutcomeCodec.encode(transition.outcomes())))
+                                    : formatResultLine(
+                                            transition.next(),
+                                            encodeUntyped(transition).toByteString()))
                     .as("line %d of %s", i + 1, name)
                     .isEqualTo(states.get(i));
             view = transition.next();
@@ -106,12 +108,26 @@ record RecordedLog(String name, List<LogEntry> entries, List<String> states) {
         return view;
     }
 
+    /** Omits the typed form of each reason, which older versions lack. */
+    private static Outcomes encodeUntyped(StateTransition transition) throws IOException {
+        Outcomes.Builder outcomes = Outcomes.parseFrom(OutcomeCodec.encode(transition.outcomes())).toBuilder();
+        outcomes.getOutcomesBuilderList().forEach(outcome -> {
+            outcome.clearTypedReason();
+            if (outcome.hasRestored()) {
+                outcome.getRestoredBuilder().clearTypedReason();
+            }
+            if (outcome.hasRefusedPoints()) {
+                outcome.getRefusedPointsBuilder().clearTypedReasons();
+            }
+        });
+        return outcomes.build();
+    }
+
     /** Formats the result line of an applied entry. Omits the outcome messages, which later versions may reword. */
     static String formatResult(StateTransition transition) throws IOException {
         return formatResultLine(
                         transition.next(),
-                        clearStringFields(Outcomes.parseFrom(OutcomeCodec.encode(transition.outcomes())))
-                                .toByteString())
+                        clearStringFields(encodeUntyped(transition)).toByteString())
                 + " " + transition.steps();
     }
 

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.quorumgate.cluster.log.StoreFullException;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.request.RequestLine;
@@ -64,7 +65,7 @@ class AuditLogTest {
 
         CompletableFuture<Outcome> outcome = appendWithStepOutcomes(
                 restore,
-                CompletableFuture.completedFuture(new Outcome.Restored(500, 0, "")),
+                CompletableFuture.completedFuture(new Outcome.Restored(500, 0, Reason.NONE)),
                 CompletableFuture.failedFuture(new StoreFullException("the heap is full")));
 
         assertThat(outcome).isCompletedExceptionally();

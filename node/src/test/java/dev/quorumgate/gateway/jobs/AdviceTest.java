@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -109,9 +110,9 @@ class AdviceTest {
                     "",
                     JobSettingsParser.parse(states ? Map.of("expected_every", List.of("1d")) : Map.of())
                             .settings(),
-                    "",
-                    "",
-                    "",
+                    Reason.NONE,
+                    Reason.NONE,
+                    Reason.NONE,
                     true,
                     StoreLimits.UNLIMITED,
                     "test"));
@@ -121,7 +122,10 @@ class AdviceTest {
     }
 
     private List<Job.Advice> advice() {
-        return job().checks().stream().flatMap(check -> check.advice().stream()).distinct().toList();
+        return job().checks().stream()
+                .flatMap(check -> check.advice().stream())
+                .distinct()
+                .toList();
     }
 
     private Instant now() {

@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.command.Command;
@@ -16,7 +18,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Verifies which problems of a job notify somebody. */
 class AlertProblemsTest {
@@ -49,7 +50,9 @@ class AlertProblemsTest {
             alerted.add(Set.copyOf(alertedIds()));
         }
 
-        assertThat(alerted).as("until and after the first failures leave the history").hasSize(2);
+        assertThat(alerted)
+                .as("until and after the first failures leave the history")
+                .hasSize(2);
     }
 
     @Test
@@ -60,11 +63,13 @@ class AlertProblemsTest {
             replica.run(TestPushes.put(TestPushes.key("pushes")));
         }
 
-        assertThat(JobProblems.of(replica.view(), now().plus(Duration.ofDays(4))).alerts())
+        assertThat(JobProblems.of(replica.view(), now().plus(Duration.ofDays(4)))
+                        .alerts())
                 .extracting(JobAlert::labels)
                 .containsExactly(
                         new TreeMap<>(Map.of("pushed_job", "pings", "schedule_origin", "learned")),
-                        new TreeMap<>(Map.of("pushed_job", "pushes", "schedule_origin", "learned", "severity", "info")));
+                        new TreeMap<>(
+                                Map.of("pushed_job", "pushes", "schedule_origin", "learned", "severity", "info")));
     }
 
     private static Command failure(String id) {

@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
@@ -16,7 +18,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Verifies that all pods that Kubernetes creates for a CronJob are one check, wherever a check is named. */
 class CronJobPodsTest {
@@ -59,7 +60,8 @@ class CronJobPodsTest {
 
     private List<String> checks() {
         return evaluator().findJob("a").orElseThrow().checks().stream()
-                .map(check -> check.checkKey().asMap().get("instance") + " " + check.state().lowerCaseName())
+                .map(check -> check.checkKey().asMap().get("instance") + " "
+                        + check.state().lowerCaseName())
                 .toList();
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -42,8 +41,7 @@ class GroupingContractTest {
                 .simulate(10, evaluator -> {
                     JobEvaluation evaluation = evaluator.evaluate(RandomHistory.JOB, /* hasDetails= */ true);
                     states.add(evaluation.summaries().stream()
-                            .map(check ->
-                                    check.lastActivityNanos() + " " + evaluation.stateOf(check))
+                            .map(check -> check.lastActivityNanos() + " " + evaluation.stateOf(check))
                             .sorted()
                             .toList());
                     states.add(JobProblems.of(evaluator).alerts().stream()

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestReplica;
@@ -148,9 +149,9 @@ class HostSimulationTest {
                 "",
                 "",
                 JobSettings.NONE,
-                "",
-                "",
-                "",
+                Reason.NONE,
+                Reason.NONE,
+                Reason.NONE,
                 true,
                 StoreLimits.UNLIMITED,
                 "test"));

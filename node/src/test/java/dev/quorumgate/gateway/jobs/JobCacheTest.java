@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.gateway.jobs.cache.JobCache;
+import dev.quorumgate.gateway.jobs.groups.GroupRuns;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.JobOrder;
@@ -81,7 +82,8 @@ class JobCacheTest {
                     .containsExactlyInAnyOrderElementsOf(JobAlert.of(full).stream()
                             .map(alert -> essenceOf(alert.at(now)))
                             .toList());
-            Job expected = new JobDescriber(full, List.of(), true, any -> true).describeJob(1, (position, key) -> false);
+            Job expected =
+                    new JobDescriber(full, List.of(), true, any -> true).describeJob(1, (position, key) -> false);
             assertThat(essenceOf(job)).isEqualTo(essenceOf(expected));
             assertThat(essenceOf(uncached.summarize(JOB))).isEqualTo(essenceOf(expected));
             if (now.getEpochSecond() % 4 == 0) {

@@ -14,7 +14,6 @@ import dev.quorumgate.state.rules.Permissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -59,10 +58,15 @@ class JobFastPathsTest {
                     new JobEvaluator(replica.view(), Permissions.ALL, now().plusSeconds(random.nextInt(9000)));
             evaluator.scanJobs(
                     /* onlyProblems= */ false, (job, state, lastRunNanos) -> {
-                        seenStates.add(evaluator.evaluate(job, /* hasDetails= */ false).state());
+                        seenStates.add(
+                                evaluator.evaluate(job, /* hasDetails= */ false).state());
                         assertThat(state)
                                 .as(job)
-                                .isIn(null, evaluator.evaluate(job, /* hasDetails= */ false).state());
+                                .isIn(
+                                        null,
+                                        evaluator
+                                                .evaluate(job, /* hasDetails= */ false)
+                                                .state());
                     });
             replica.advanceTime(Duration.ofHours(1));
         }

@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import com.google.common.collect.Lists;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestPushes;
@@ -119,9 +120,9 @@ final class RandomFleet {
                 "",
                 "",
                 JobSettingsParser.parse(settings).settings(),
-                "",
-                "",
-                "",
+                Reason.NONE,
+                Reason.NONE,
+                Reason.NONE,
                 true,
                 StoreLimits.UNLIMITED,
                 "test");

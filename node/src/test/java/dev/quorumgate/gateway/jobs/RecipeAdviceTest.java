@@ -1,17 +1,19 @@
 package dev.quorumgate.gateway.jobs;
 
-import java.util.UUID;
-import java.time.LocalTime;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.state.rules.Permissions;
 import java.io.IOException;
 import java.time.Instant;
+import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -19,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * Goal: a healthy job that follows a recipe of the manual, but has a label that changes from run to run, gets one piece of
@@ -74,7 +75,8 @@ class RecipeAdviceTest {
         scene.server.applyRules("rules:\n" + rules);
         int days = 8 + random.nextInt(12);
         int failsOn = random.nextInt(2 * days);
-        ZonedDateTime today = ZonedDateTime.now(ZoneId.of("Europe/Berlin")).minusHours(4).with(LocalTime.of(3, 5));
+        ZonedDateTime today =
+                ZonedDateTime.now(ZoneId.of("Europe/Berlin")).minusHours(4).with(LocalTime.of(3, 5));
         for (int day = 0; day <= days; day++) {
             String labels = changing.replace("UUID", new UUID(random.nextLong(), day).toString())
                     .replace("DAY", Integer.toString(10 + day))

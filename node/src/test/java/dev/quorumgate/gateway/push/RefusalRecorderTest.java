@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.push;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.log.NotAppendedException;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
@@ -115,6 +116,8 @@ class RefusalRecorderTest {
 
     private static Command refusalCommand(String user, String job) {
         return new Command.Request(
-                new Command.RecordRefusal(GroupingKey.ofJob(job), "malformed", ""), List.of(user), Optional.empty());
+                new Command.RecordRefusal(GroupingKey.ofJob(job), Reason.of("malformed"), ""),
+                List.of(user),
+                Optional.empty());
     }
 }

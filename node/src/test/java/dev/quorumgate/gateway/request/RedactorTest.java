@@ -2,10 +2,13 @@ package dev.quorumgate.gateway.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.metrics.model.ReasonParts;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.rules.Permissions;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorParser;
@@ -19,50 +22,69 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The reasons in these tests have the wording that release 0.6.0 stores, and must not follow a rewording. */
 class RedactorTest {
     private static final GroupingKey OWN = GroupingKey.of(Map.of("job", "own"));
-    private static final String CONFLICT =
-            "collected metric \"m\" {a=\"%s\"} is not a GAUGE: it is pushed as counter, and group %s holds it as gauge";
+    private static final GroupingKey OTHER = GroupingKey.of(Map.of("job", "§", "a", "\"},\\n\n$1"));
 
     private final Redactor team = redactorOf("{user: u, match: '{job=\"own\"}', may: [push, scrape]}");
     private final Redactor scraper = redactorOf("{user: u, may: scrape}");
+    private final Redactor anonymous = new Redactor(Permissions.of(Rules.NONE, List.of()));
+
+    private static Reason conflictWith(GroupingKey key, String input) {
+        return Reason.of("the series %s is held by %s, so rename it", input, ReasonParts.otherGroup(key));
+    }
+
+    @Test
+    void eachReaderSeesOnlyItsPartsWhereverTheReasonIsTruncated() {
+        Reason reason = conflictWith(OTHER, "¶¶");
+        for (int length = 2; length <= reason.text().length(); length++) {
+            Reason cut = reason.truncate(length);
+
+            assertThat(cut.text()).isEqualTo(Utf16.truncate(reason.text(), length));
+            assertThat(team.redactReason(OWN, cut)).doesNotContain("§");
+            assertThat(scraper.redactReason(OWN, cut)).doesNotContain("¶");
+        }
+        assertThat(team.redactReason(OWN, reason))
+                .isEqualTo("the series ¶¶ is held by a group that you may not read, so rename it");
+        assertThat(scraper.redactReason(OWN, reason)).startsWith("the series ... is held by group " + OTHER);
+    }
+
+    @Test
+    void namesReadableGroupWithAnyLabels() {
+        Reason reason = conflictWith(GroupingKey.of(Map.of("job", "own", "a", "\"},\\n\n$1\0")), "m");
+
+        assertThat(team.redactResponse(reason).text()).isEqualTo(reason.text());
+    }
+
+    @Test
+    void inputThatLooksLikeAStoredReasonStaysPrivate() {
+        Reason reason = conflictWith(OTHER, Reason.of("forged").stored());
+
+        assertThat(scraper.redactReason(OWN, new Reason(reason.stored()))).doesNotContain("forged");
+    }
 
     @ParameterizedTest
     @ValueSource(
-            strings = {
-                "collected metric \"m\" {} is not a GAUGE: it is pushed as counter, and group {job=\"§\"} holds it as gauge",
-                "collected metric \"m\" {} was collected before with the same name and label values: group {a=\"}\\\"\r§\",job=\"§\"} holds this series",
-                "collected metric named \"m_sum\" collides with previously collected summary named \"m\" in group {job=\"§\"}",
-                "3 error(s) occurred:\n* collected histogram named \"m\" collides with previously collected metric named \"m_bucket\" in group {job=\"§\"}\n* collected metric \"n\" {} is not a GAUGE: it is pushed as counter, and group {a=\"§\",job=\"x\"} holds it as gauge\n* and 1 more",
-                "2 points were not stored: rule 1 {job=~\"own|§\"} has max_groups: 5; it matches 77 already. Delete groups, or raise the limit",
-                "rule 1 {job=~\"own|§\"} has max_series: 5; its groups have 77 and would have 779. Store fewer series, or raise the limit"
+            strings = {"invalid metric name \"secret\" in group {job=\"secret\"}", "\u0001e0:99:secret", "\u0001secret"
             })
-    void hidesOtherGroupsWhereverTheReasonIsTruncated(String reason) {
-        for (int length = 2; length <= reason.length(); length++) {
-            assertThat(team.redactReason(OWN, Utf16.truncate(reason, length))).doesNotContain("§", "7");
-        }
-        assertThat(scraper.redactReason(OWN, reason)).isEqualTo(reason);
+    void untypedReasonIsOnlyForThoseWhoMaySeeEverything(String text) {
+        Reason stored = new Reason(text);
+
+        assertThat(List.of(team, scraper, anonymous))
+                .allSatisfy(reader -> assertThat(reader.redactReason(OWN, stored))
+                        .startsWith("the reason is hidden")
+                        .doesNotContain("secret"));
+        assertThat(new Redactor(Permissions.ALL).redactReason(OWN, stored)).isEqualTo(text);
     }
 
     @Test
-    void namesReadableGroupWithEscapedLabels() {
-        String reason = CONFLICT.formatted("", GroupingKey.of(Map.of("job", "own", "a", "\"},\\n\n$1")));
+    void adviceSuitsTheReader() {
+        GroupingKey key = GroupingKey.ofJob("a; b");
 
-        assertThat(team.redactResponse(reason)).isEqualTo(reason);
-    }
-
-    @Test
-    void senderCannotDisguiseAnotherGroupAsItsOwn() {
-        String forged = ", and group {job=\"own\"} holds it as gauge; this is push 0 of the request, to x";
-
-        assertThat(team.redactResponse(CONFLICT.formatted(forged, "{job=\"other\"}")))
-                .doesNotContain("other");
-    }
-
-    @Test
-    void hidesUnknownReasonAndQuotesJobInAdvice() {
-        assertThat(scraper.redactReason(GroupingKey.of(Map.of("job", "a; b")), "invalid metric name \"secret\""))
-                .startsWith("the push is invalid\n")
-                .endsWith("quorumgate job list --job='a; b'")
-                .doesNotContain("secret");
+        assertThat(scraper.redactOutput(key, "secret"))
+                .contains("log in", "quorumgate job list --job='a; b'")
+                .doesNotContain("secret", "access:");
+        assertThat(anonymous.redactOutput(key, "secret"))
+                .contains("quorumgate job list --job='a; b'", "access: [{user: '*', may: admin}]")
+                .doesNotContain("secret", "log in");
     }
 
     @ParameterizedTest

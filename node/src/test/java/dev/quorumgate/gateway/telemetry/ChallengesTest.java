@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.common.text.Reason;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -119,7 +120,7 @@ class ChallengesTest {
                 RefusedPush.toGroupingKey(Map.of("job", "job" + id)),
                 false,
                 401,
-                "",
+                Reason.NONE,
                 1);
         log.challenges().add(id, push, unanswered -> {
             counted.add(unanswered);

@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.telemetry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.common.text.Reason;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +48,7 @@ class RefusalLogTest {
     void truncatesLongStrings() {
         recordRefusal("x".repeat(100_000), 0, 400);
 
-        assertThat(log.entries().get(0).toProto().getSerializedSize()).isLessThan(1500);
+        assertThat(log.entries().get(0).toProto().getSerializedSize()).isLessThan(2500);
     }
 
     private void recordRefusal(String job, int instance, int status) {
@@ -59,7 +60,7 @@ class RefusalLogTest {
                 RefusedPush.toGroupingKey(Map.of("job", job, "instance", "i" + instance)),
                 false,
                 status,
-                job,
+                Reason.ofPublic(job),
                 1));
     }
 }

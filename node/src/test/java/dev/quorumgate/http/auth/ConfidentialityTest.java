@@ -7,6 +7,7 @@ import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.cluster.model.SampleReport;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.config.AddressRange;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.http.Bytes;
@@ -14,6 +15,7 @@ import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.command.LogFormat;
 import io.javalin.event.HandlerMetaInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,6 +38,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Goal: no response tells a client about another team, or shows it details that it may not read.
@@ -92,6 +96,9 @@ class ConfidentialityTest {
             "HIDDEN-TWICE",
             "HIDDEN-TIMESTAMP",
             "HIDDEN_POINT",
+            "HIDDEN-RESULT",
+            "HIDDEN-SETTING",
+            "HIDDEN-SCHEDULE",
             "203.0.113.");
 
     private static final List<String> READ_QUERIES =
@@ -168,6 +175,40 @@ class ConfidentialityTest {
         assertDetailsHidden(ANONYMOUS);
         server.grantAdminToEveryone();
         assertDetailsShown(ANONYMOUS);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            rows SECRET                | expected float as value
+            seconds 7654,321           | the decimal separator is a point
+            seconds 765,432            | if it is a decimal comma
+            rows{a-b="SECRET"} 1       | after label name
+            '# TYPE a gauge SECRET 1'  | unknown metric type
+            quorumgate_x{a="SECRET"} 1 | is reserved
+            rows{__a="SECRET"} 1       | a label with an invalid name
+            SECRET{a="SECRET} 1        | contains unescaped new-line
+            """)
+    void openGatewayExplainsRejectionWithoutQuotingIt(String body, String explanation) throws IOException {
+        start(TestServer.builder());
+        assertThat(send(ANONYMOUS, "PUT", "/metrics/job/a", body + "\n").status())
+                .isEqualTo(400);
+
+        for (String target : List.of("/job?name=a", "/api/v2/jobs", "/api/v2/refused-pushes")) {
+            assertThat(send(ANONYMOUS, "GET", target, "").text())
+                    .contains(explanation)
+                    .doesNotContain("SECRET", "7654,", "765.432", "log in");
+        }
+    }
+
+    @Test
+    void reasonsOfLogFormat13AreHidden() throws IOException {
+        start(TestServer.builder());
+        server.log.useFormat(LogFormat.LASTING_RUNS);
+        provokeFailures(ANONYMOUS);
+
+        assertThat(fixture.runCli("job", "list", "--job=otter-line").toString()).contains("HIDDEN-LINE");
+        assertNoneContains(readEverything(ANONYMOUS), DETAILS);
+        assertThat(send(ANONYMOUS, "GET", "/job?name=otter-line", "").text()).contains("the reason is hidden");
     }
 
     @Test
@@ -271,6 +312,8 @@ class ConfidentialityTest {
         accept(user, "POST", "/ping/job/otter-hung/start?max_duration=1m", "HIDDEN-LOG");
         fixture.backdate("0S");
         accept(user, "POST", "/ping/job/otter-ping/3?expected_every=1d", "HIDDEN-OUTPUT");
+        accept(user, "GET", "/ping/job/otter-result?s=HIDDEN-RESULT&grace=HIDDEN-SETTING", "");
+        accept(user, "GET", "/ping/job/otter-schedule?expected_every=HIDDEN-SCHEDULE", "");
         for (int i = 0; i < 5; i++) {
             address = "203.0.113." + (1 + i % 2);
             Reply reply = send(user, "PUT", "/metrics/job/otter-hosts", "m 1\n");
@@ -294,7 +337,7 @@ class ConfidentialityTest {
         for (Map<String, String> labels : List.of(Map.of("job", "otter-ping"), Map.<String, String>of())) {
             Optional<GroupingKey> key = RefusedPush.toGroupingKey(labels);
             server.refusals.add(new RefusedPush(
-                    Instant.now(), "n1", address, "PUT /metrics", key, false, 401, "wrong password", 1));
+                    Instant.now(), "n1", address, "PUT /metrics", key, false, 401, Reason.of("wrong password"), 1));
         }
     }
 
@@ -324,7 +367,8 @@ class ConfidentialityTest {
             assertThat(responses.get(target)).contains("exit code 3", "quorumgate job list --job=otter-ping");
         }
         for (String target : List.of("/", "/refused", "/api/v2/jobs", "/api/v2/refused-pushes", "/metrics")) {
-            assertThat(responses.get(target)).contains("parsing error in line 1", "contains a series twice");
+            assertThat(responses.get(target))
+                    .contains("line 1: expected float as value", "this push contains it twice");
         }
         for (String search : List.of("/api/v2/jobs?search=", "/api/v2/groups?search=", "/?q=", "/refused?q=")) {
             assertThat(send(user, "GET", search + "hidden-", "").text()).doesNotContain("otter-");

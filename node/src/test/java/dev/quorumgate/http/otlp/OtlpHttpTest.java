@@ -170,7 +170,7 @@ class OtlpHttpTest {
         assertThat(server.refusals.entries())
                 .singleElement()
                 .matches(refused ->
-                        refused.job().equals("etl") && refused.reason().startsWith("2 points"));
+                        refused.job().equals("etl") && refused.reason().text().startsWith("2 points"));
         assertThat(scene.jobStates().get(0)).startsWith("etl failing, refused: 1 point was not stored");
 
         export(rowsCounterExport("c", 1));

@@ -2,7 +2,9 @@ package dev.quorumgate.http.pages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.http.JobFixture;
+import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.TestServer;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -81,6 +83,32 @@ class JobPageTest {
             server.get("/ping/job/a/instance/web-" + i + "/0");
         }
         assertThat(fetchJobPage("a")).contains("103 checks", "1–50 of 103");
+    }
+
+    @Test
+    void retiredHostsFailureStaysOutOfRemainingHostsRow() throws IOException {
+        for (int hours = 3; hours > 0; hours--) {
+            scene.backdate(hours + "H").get("/ping/job/a/instance/x/0?expected_every=1h");
+            server.get("/ping/job/a/instance/y/" + (hours == 1 ? 7 : 0));
+        }
+
+        assertThat(scene.runCli("job", "retire", "a", "-g", "instance=y").exitCode())
+                .isZero();
+
+        assertThat(scene.fetchJobViaCli("a").at("/checks/0/runs").findValuesAsText("result"))
+                .containsExactly("ok", "ok", "ok");
+    }
+
+    @Test
+    void nodeThatIsNotUpToDateDeniesNoJobOrGroup() throws IOException {
+        server.log.failReads(new ReadUnavailableException("behind"));
+
+        for (String page : List.of("/job?name=a", "/group?job=a")) {
+            Reply reply = server.get(page);
+            assertThat(reply.status()).isEqualTo(503);
+            assertThat(reply.text()).contains("Not available yet").doesNotContain("No such");
+        }
+        assertThat(server.get("/").text()).doesNotContain("There are no jobs");
     }
 
     @Test
@@ -246,7 +274,7 @@ class JobPageTest {
     void searchFindsRefusedPushesByWhatTheirRowsShow() throws IOException {
         server.put("/metrics/job/a/unpaired", "m 1\n");
 
-        assertThat(server.get("/refused?q=unpaired").text()).contains("the path has an empty or unpaired component");
+        assertThat(server.get("/refused?q=unpaired").text()).contains("odd number of components in label string ...");
         assertThat(server.get("/refused?q=127.0.0.1").text())
                 .as("a hidden address")
                 .contains("No refused pushes match");

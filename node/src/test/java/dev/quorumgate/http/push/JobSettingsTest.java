@@ -1,14 +1,13 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.gateway.rules.InvalidRulesException;
-import dev.quorumgate.state.rules.ScheduleSpec;
-import dev.quorumgate.metrics.format.GoQuote;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.rules.InvalidRulesException;
 import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.gateway.rules.RuleWarnings;
 import dev.quorumgate.gateway.rules.RulesParser;
@@ -16,12 +15,14 @@ import dev.quorumgate.gateway.rules.UnmonitoredJobs;
 import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.http.server.QueryString;
+import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.rules.ScheduleSpec;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.view.StateView;
@@ -155,8 +156,8 @@ class JobSettingsTest {
         JobSettingsParser.Result result = JobSettingsParser.parse(QueryString.parse(query));
 
         assertThat(result.settings().schedule()).isEmpty();
-        assertThat(result.scheduleError()).contains(mistake).doesNotContain("soon");
-        assertThat(result.error()).contains(result.scheduleError());
+        assertThat(result.scheduleError().text()).contains(mistake).doesNotContain("soon");
+        assertThat(result.error().text()).contains(result.scheduleError().text());
     }
 
     @ParameterizedTest
@@ -171,7 +172,9 @@ class JobSettingsTest {
                 "expected_every=1d&schedule=H+2+*+*+*"
             })
     void otherParametersAreNoFailedSchedule(String query) {
-        assertThat(JobSettingsParser.parse(QueryString.parse(query)).scheduleError())
+        assertThat(JobSettingsParser.parse(QueryString.parse(query))
+                        .scheduleError()
+                        .text())
                 .isEmpty();
     }
 
@@ -195,7 +198,7 @@ class JobSettingsTest {
         String rule = "rules: [{match: '{}', schedule: " + GoQuote.quote(schedule)
                 + (timezone.isEmpty() ? "" : ", timezone: " + timezone) + "}]";
 
-        assertThat(ping.error()).isEmpty();
+        assertThat(ping.error().text()).isEmpty();
         assertThat(ping.settings().schedule()).contains(ScheduleSpec.ofCron(cron, zone));
         assertThat(RulesParser.parse(rule).list().get(0).schedule())
                 .isEqualTo(ping.settings().schedule());
@@ -293,9 +296,9 @@ class JobSettingsTest {
                         "",
                         "",
                         daily,
-                        "",
-                        "",
-                        "",
+                        Reason.NONE,
+                        Reason.NONE,
+                        Reason.NONE,
                         true,
                         StoreLimits.UNLIMITED,
                         "host:1"))

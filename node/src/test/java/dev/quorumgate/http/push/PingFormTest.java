@@ -1,14 +1,14 @@
 package dev.quorumgate.http.push;
 
-import dev.quorumgate.gateway.jobs.JobEvaluator;
-import dev.quorumgate.gateway.jobs.model.Job;
-import dev.quorumgate.state.rules.Permissions;
-import java.time.Instant;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
+import dev.quorumgate.state.rules.Permissions;
 import java.io.IOException;
+import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -50,7 +50,12 @@ class PingFormTest {
         assertThat(ping("1M", url, body.translateEscapes())).isEqualTo("OK");
 
         assertThat(scene.jobStates()).containsExactly("a failing, exit_code: " + reason);
-        assertThat(new JobEvaluator(scene.server.log.latestView(), Permissions.ALL, Instant.now()).findJob("a").flatMap(Job::failure).orElseThrow().output()).isEqualTo(output);
+        assertThat(new JobEvaluator(scene.server.log.latestView(), Permissions.ALL, Instant.now())
+                        .findJob("a")
+                        .flatMap(Job::failure)
+                        .orElseThrow()
+                        .output())
+                .isEqualTo(output);
     }
 
     @ParameterizedTest

@@ -1,7 +1,7 @@
 package dev.quorumgate.http.push;
 
-import static org.assertj.core.api.Assertions.tuple;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import dev.quorumgate.gateway.push.Ping;
 import dev.quorumgate.http.JobFixture;
@@ -200,7 +200,7 @@ class PingUrlSyntaxTest {
         String[] url = (urlSuffix + "?").split("\\?", 2);
         Ping ping = parseUrl(url[0], url[1].replaceFirst("\\?$", ""));
         assertThat(ping.signal()).isEqualTo(Command.Signal.FAIL);
-        assertThat(ping.failureReason()).contains('"' + text + '"');
+        assertThat(ping.failureReason().text()).contains('"' + text + '"');
 
         assertThat(scene.backdate("2M").get("/ping/job/a" + urlSuffix).text())
                 .startsWith("OK\nwarning: this ping counts as a failure: ");
@@ -245,11 +245,11 @@ class PingUrlSyntaxTest {
 
     @Test
     void failureReasonIsOneShortLineWithTheUnambiguousForm() {
-        assertThat(parse("status", "\n\u0001x".repeat(500)).failureReason())
+        assertThat(parse("status", "\n\u0001x".repeat(500)).failureReason().text())
                 .hasSizeLessThanOrEqualTo(300)
                 .hasLineCount(1)
-                .endsWith("in /0 for a success, or in /fail or the exit code");
-        assertThat(parse("status", "down").failureReason()).isEmpty();
+                .endsWith("Send a run's ID as ?rid=ID, and a label as /NAME/VALUE");
+        assertThat(parse("status", "down").failureReason().text()).isEmpty();
     }
 
     @ParameterizedTest

@@ -13,7 +13,8 @@ public final class TestPings {
 
     public static Command.Ping parse(String url) {
         String[] parts = url.split("\\?", 2);
-        Ping ping = PingParser.forUrl(new RequestPath(parts[0]), parts.length > 1 ? parts[1] : "", "", NameRules.LEGACY).parse();
+        Ping ping = PingParser.forUrl(new RequestPath(parts[0]), parts.length > 1 ? parts[1] : "", "", NameRules.LEGACY)
+                .parse();
         return new Command.Ping(
                 ping.key(),
                 ping.signal(),

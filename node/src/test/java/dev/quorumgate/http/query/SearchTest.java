@@ -43,6 +43,16 @@ class SearchTest extends SharedServer {
         assertThat(server.get(searchUrl(search)).text()).contains("\"total\":" + count + ",");
     }
 
+    @ParameterizedTest
+    @CsvSource({"run, 0", "gate, 0", "nightly, 1", "last_run_exit_code, 1"})
+    void plainWordDoesNotFindTheGaugesOfPings(String search, int count) throws IOException {
+        server.get("/ping/job/nightly");
+
+        assertThat(server.get(searchUrl(search)).text()).contains("\"total\":" + count + ",");
+        assertThat(server.get("/api/v2/jobs?search=" + search).text().contains("nightly"))
+                .isEqualTo(count == 1);
+    }
+
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', quoteCharacter = '§', textBlock = """
             wait_seconds_bucket             | 1

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.quorumgate.cluster.log.MultiEntryCommandRunner;
 import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
@@ -79,7 +80,7 @@ class BacklogTest {
 
         replica.runBetweenEntries(step -> {});
         assertThat(replica.run(Command.Restore.of(allKeys().subList(0, GROUPS - 2), PushPolicy.CHECKED)))
-                .isEqualTo(new Outcome.Restored(GROUPS - 2, 0, ""));
+                .isEqualTo(new Outcome.Restored(GROUPS - 2, 0, Reason.NONE));
     }
 
     @ParameterizedTest

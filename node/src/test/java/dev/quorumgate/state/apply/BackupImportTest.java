@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.Seeds;
 import dev.quorumgate.admin.cli.importing.BackupImportCommands;
 import dev.quorumgate.cluster.recovery.BackupFile;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.scrape.ScrapeCache;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
@@ -183,7 +184,19 @@ class BackupImportTest {
                 Optional.empty(),
                 Optional.empty());
         run(new Command.Ping(
-                KEY, Command.Signal.EXIT, 0, 0, "", "db-1", grace, "", "", "", true, StoreLimits.UNLIMITED, "host:1"));
+                KEY,
+                Command.Signal.EXIT,
+                0,
+                0,
+                "",
+                "db-1",
+                grace,
+                Reason.NONE,
+                Reason.NONE,
+                Reason.NONE,
+                true,
+                StoreLimits.UNLIMITED,
+                "host:1"));
         StateView backup = ping(0, "");
         Group saved = Objects.requireNonNull(backup.byKey().get(KEY));
         wipe();
@@ -444,9 +457,9 @@ class BackupImportTest {
                 output,
                 "",
                 JobSettings.NONE,
-                "",
-                "",
-                "",
+                Reason.NONE,
+                Reason.NONE,
+                Reason.NONE,
                 true,
                 StoreLimits.UNLIMITED,
                 "host:1"));

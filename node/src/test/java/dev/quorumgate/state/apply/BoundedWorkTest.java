@@ -12,6 +12,7 @@ import static dev.quorumgate.state.apply.TestPushes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedFamily;
@@ -113,7 +114,7 @@ class BoundedWorkTest {
         replica.run(new Command.Delete(key("names")));
 
         assertThat(replica.run(Command.Restore.of(List.of(key("names")), PushPolicy.CHECKED)))
-                .isEqualTo(new Outcome.Restored(1, 0, ""));
+                .isEqualTo(new Outcome.Restored(1, 0, Reason.NONE));
     }
 
     @Test
@@ -142,7 +143,7 @@ class BoundedWorkTest {
         replica.run(new Command.Delete(key("a")));
 
         assertThat(replica.run(Command.Restore.of(List.of(key("a")), PushPolicy.CHECKED)))
-                .isEqualTo(new Outcome.Restored(1, 0, ""));
+                .isEqualTo(new Outcome.Restored(1, 0, Reason.NONE));
     }
 
     @Test
@@ -179,7 +180,7 @@ class BoundedWorkTest {
 
         assertThat(newNameOutcome).isInstanceOfSatisfying(Outcome.Rejected.class, rejected -> {
             assertThat(rejected.cause()).isEqualTo(Outcome.Cause.TOO_LARGE);
-            assertThat(rejected.reason()).contains("would have " + (names + 1) + " metric names");
+            assertThat(rejected.reason().text()).contains("would have " + (names + 1) + " metric names");
         });
         assertThat(sameNameOutcome).isEqualTo(Outcome.ACCEPTED);
     }
@@ -195,7 +196,7 @@ class BoundedWorkTest {
 
         assertThat(outcome).isInstanceOfSatisfying(Outcome.Rejected.class, rejected -> {
             assertThat(rejected.cause()).isEqualTo(Outcome.Cause.TOO_LARGE);
-            assertThat(rejected.reason()).contains("send fewer groups or series at a time");
+            assertThat(rejected.reason().text()).contains("send fewer groups or series at a time");
         });
         assertThat(replica.view().groupDigest(SUM)).isEqualTo(before);
         assertThat(replica.run(addition)).isEqualTo(Outcome.ACCEPTED);

@@ -29,7 +29,7 @@ class CollidingExportsTest {
         RefusedPoints refused = node.export(COLLIDING_EXPORT).refusedPoints();
 
         assertThat(refused.count()).isOne();
-        assertThat(refused.formatMessage())
+        assertThat(refused.toReason().text())
                 .contains("\"batch_count\" collides with previously collected histogram named \"batch\"");
         assertThat(node.latestView().withheldCount()).isZero();
         assertThat(Samples.fromScrape(node.latestView(), new ScrapeCache(0))).containsEntry(COUNT, 2.0);
@@ -46,7 +46,7 @@ class CollidingExportsTest {
         RefusedPoints refused = node.export(COLLIDING_EXPORT).refusedPoints();
 
         assertThat(refused.count()).isOne();
-        assertThat(refused.formatMessage())
+        assertThat(refused.toReason().text())
                 .contains("\"batch\" collides with previously collected metric named \"batch_count\"");
         assertThat(Samples.fromScrape(node.latestView(), new ScrapeCache(0))).containsEntry(COUNT, 7.0);
     }

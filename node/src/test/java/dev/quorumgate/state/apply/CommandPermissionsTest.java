@@ -2,6 +2,7 @@ package dev.quorumgate.state.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.state.command.Command;
@@ -31,9 +32,21 @@ class CommandPermissionsTest {
                 push,
                 new Command.PushGroups(List.of(permitted, push, permitted)),
                 TestPushes.failure(OTHER_TEAM, "invalid"),
-                new Command.RecordRefusal(OTHER_TEAM, "invalid", ""),
+                new Command.RecordRefusal(OTHER_TEAM, Reason.of("invalid"), ""),
                 new Command.Ping(
-                        OTHER_TEAM, Command.Signal.EXIT, 1, 0, "", "", JobSettings.NONE, "", "", "", true, LIMITS, ""),
+                        OTHER_TEAM,
+                        Command.Signal.EXIT,
+                        1,
+                        0,
+                        "",
+                        "",
+                        JobSettings.NONE,
+                        Reason.NONE,
+                        Reason.NONE,
+                        Reason.NONE,
+                        true,
+                        LIMITS,
+                        ""),
                 new Command.Export(
                         OTHER_TEAM,
                         List.of(),

@@ -8,6 +8,7 @@ import static dev.quorumgate.state.apply.TestPushes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.command.Batch;
@@ -16,6 +17,7 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -91,7 +93,15 @@ class ConflictMessagesTest {
 
         StateTransition transition = CommandExecutor.apply(view, new Batch(2, 7, List.of(refused)));
 
-        assertThat(transition.outcomes()).containsExactly(new Outcome.Rejected(Outcome.Cause.INCONSISTENT, message, 0));
+        assertRejected(transition, message, 0);
+    }
+
+    private static void assertRejected(StateTransition transition, String message, int position) {
+        assertThat(transition.outcomes())
+                .singleElement()
+                .usingRecursiveComparison()
+                .withComparatorForType(Comparator.comparing(Reason::text), Reason.class)
+                .isEqualTo(new Outcome.Rejected(Outcome.Cause.INCONSISTENT, new Reason(message), position));
     }
 
     @Test
@@ -107,7 +117,7 @@ class ConflictMessagesTest {
         Group group = Objects.requireNonNull(next.byKey().get(key("a")));
         assertThat(group.failure().timeNanos()).isEqualTo(7);
         assertThat(group.failure().source()).isEqualTo("test");
-        assertThat(group.failure().reason()).endsWith("group {job=\"other\",zone=\"eu\"} holds it as gauge");
+        assertThat(group.failure().reason().text()).endsWith("group {job=\"other\",zone=\"eu\"} holds it as gauge");
     }
 
     @Test
@@ -120,12 +130,11 @@ class ConflictMessagesTest {
         StateTransition transition =
                 CommandExecutor.apply(StateView.EMPTY, new Batch(1, 5, List.of(new Command.PushGroups(pushes))));
 
-        assertThat(transition.outcomes())
-                .containsExactly(new Outcome.Rejected(
-                        Outcome.Cause.INCONSISTENT,
-                        "collected metric \"m\" {instance=\"\",job=\"job2\"} is not a GAUGE: it is pushed as counter, and"
-                                + " group {job=\"job0\"} holds it as gauge",
-                        2));
+        assertRejected(
+                transition,
+                "collected metric \"m\" {instance=\"\",job=\"job2\"} is not a GAUGE: it is pushed as counter, and"
+                        + " group {job=\"job0\"} holds it as gauge",
+                2);
         assertThat(transition.next().byKey().size())
                 .as("the group of the failure alone")
                 .isEqualTo(1);

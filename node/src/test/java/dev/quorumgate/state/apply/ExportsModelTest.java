@@ -102,7 +102,8 @@ class ExportsModelTest {
 
         assertThat(node.export(exportRequest("quiet", "q", start, now(), 7))
                         .refusedPoints()
-                        .formatMessage())
+                        .toReason()
+                        .text())
                 .contains("--otlp.sender-memory");
         assertThat(total("quiet")).isEqualTo(5);
     }

@@ -10,6 +10,7 @@ import static dev.quorumgate.state.apply.TestPushes.key;
 import static dev.quorumgate.state.apply.TestPushes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
@@ -66,7 +67,7 @@ class LargeRequestsTest {
         replica.run(new Command.Delete(key("a")));
 
         assertThat(replica.run(Command.Restore.of(List.of(key("a")), PushPolicy.CHECKED)))
-                .isEqualTo(new Outcome.Restored(1, 0, ""));
+                .isEqualTo(new Outcome.Restored(1, 0, Reason.NONE));
     }
 
     @Tag("long")

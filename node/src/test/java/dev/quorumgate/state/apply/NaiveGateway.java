@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
@@ -97,7 +98,7 @@ final class NaiveGateway implements Command.Visitor<String> {
 
     private String reject(Command.Push push, int position, Outcome.Cause cause) {
         if (cause != Outcome.Cause.LIMIT) {
-            visitRecordFailure(new Command.RecordFailure(push.key(), "", push.limits(), ""));
+            visitRecordFailure(new Command.RecordFailure(push.key(), Reason.NONE, push.limits(), ""));
         }
         return "refused " + position + " " + cause;
     }

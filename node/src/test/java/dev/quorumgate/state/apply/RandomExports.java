@@ -270,7 +270,7 @@ public final class RandomExports {
         }
         ExportResult result = response.get();
         assertThat(result.refusedPoints().count())
-                .as(result.refusedPoints().formatMessage())
+                .as(result.refusedPoints().toReason().text())
                 .isEqualTo(result.evictedSenderPoints());
         forgottenPoints += result.evictedSenderPoints();
         int from = process.isDelta ? sent.from : Math.min(process.reportedCount, sent.to);

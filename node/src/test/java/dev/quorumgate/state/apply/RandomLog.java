@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -98,7 +99,8 @@ public final class RandomLog {
     private Command randomCommand() {
         return switch (random.nextInt(60)) {
             case 0, 1, 2, 3, 4, 5 -> new Command.Delete(randomKey());
-            case 6, 7, 8 -> new Command.RecordFailure(randomKey(), "because", randomLimits(), randomSource());
+            case 6, 7, 8 ->
+                new Command.RecordFailure(randomKey(), Reason.of("because"), randomLimits(), randomSource());
             case 9, 10 ->
                 new Command.DeleteMatching(
                         randomSelector(),

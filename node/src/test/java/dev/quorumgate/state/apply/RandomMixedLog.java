@@ -1,6 +1,7 @@
 package dev.quorumgate.state.apply;
 
 import dev.quorumgate.admin.cli.importing.BackupImportCommands;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -166,7 +167,7 @@ public final class RandomMixedLog {
             case 10 ->
                 oneIn(2)
                         ? TestPushes.failure(randomKey(), "inconsistent")
-                        : new Command.RecordRefusal(randomKey(), "malformed", "test");
+                        : new Command.RecordRefusal(randomKey(), Reason.of("malformed"), "test");
             case 11 -> randomPing();
             case 12, 13, 14, 15 -> randomExport();
             case 16 -> new Command.PushGroups(randomList(3, this::randomPush));
@@ -292,9 +293,9 @@ public final class RandomMixedLog {
                                 Map.of("run_labels", List.of("instance")),
                                 Map.of("schedule", List.of("none")))))
                         .settings(),
-                pick(List.of("", "", "a mistake")),
-                "",
-                "",
+                Reason.ofPublic(pick(List.of("", "", "a mistake"))),
+                Reason.NONE,
+                Reason.NONE,
                 flags.checked(),
                 flags.storeLimits(),
                 "test");

@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
@@ -79,7 +80,8 @@ public final class RandomRunLog {
             case 6 -> TestPushes.failure(randomKey(), "inconsistent");
             case 7, 8, 9 ->
                 new Command.Request(
-                        new Command.RecordRefusal(randomKey(), pick(List.of("malformed", "too large")), "test"),
+                        new Command.RecordRefusal(
+                                randomKey(), Reason.ofPublic(pick(List.of("malformed", "too large"))), "test"),
                         List.of("ann"),
                         Optional.empty());
             case 10, 11, 12, 13 -> TestRules.put(randomKey(), "# TYPE c counter\nc " + random.nextInt(3) + "\n");
@@ -93,9 +95,9 @@ public final class RandomRunLog {
                         pick(List.of("", "Grüße\n", "x".repeat(1500))),
                         "",
                         JobSettings.NONE,
-                        "",
-                        "",
-                        "",
+                        Reason.NONE,
+                        Reason.NONE,
+                        Reason.NONE,
                         true,
                         StoreLimits.UNLIMITED,
                         "test");

@@ -162,7 +162,7 @@ class RandomWorkloadTest {
         Outcome.Restored outcome = (Outcome.Restored) replica.run(Command.Restore.of(keys, PushPolicy.UNCHECKED));
 
         assertThat(outcome.groups() + outcome.skipped()).isEqualTo(keys.size());
-        assertThat(outcome.reason()).doesNotContain("so much work");
+        assertThat(outcome.reason().text()).doesNotContain("so much work");
     }
 
     /**

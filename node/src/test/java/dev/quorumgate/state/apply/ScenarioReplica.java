@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.push.ExportReplica;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.parse.otlp.TestExports;
@@ -102,9 +103,9 @@ final class ScenarioReplica {
                 exitCode == 0 ? "" : "disk full",
                 "",
                 settings,
-                "",
-                "",
-                "",
+                Reason.NONE,
+                Reason.NONE,
+                Reason.NONE,
                 true,
                 StoreLimits.UNLIMITED,
                 "host:1");

@@ -11,6 +11,7 @@ import static dev.quorumgate.state.apply.ScenarioReplica.withIdempotencyKey;
 import static dev.quorumgate.state.apply.TestPushes.key;
 import static dev.quorumgate.state.apply.TotalsReplica.post;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.parse.otlp.TestExports;
 import dev.quorumgate.state.command.Command;
@@ -42,7 +43,7 @@ class StoreScene {
                 post(key("renamed"), "c_total{instance=\"a\"} 1"),
                 post(key("low"), "rows_total 1"),
                 post(key("imported"), "m 1").asImport(new Command.ImportMetadata(1, 0)),
-                new Command.RecordRefusal(key("refused"), "because", "host:1"));
+                new Command.RecordRefusal(key("refused"), Reason.of("because"), "host:1"));
         SeriesChangeBuilder series = new SeriesChangeBuilder(key("etl"));
         series.addFamily(stage.replica
                 .view()

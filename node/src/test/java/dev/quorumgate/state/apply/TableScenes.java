@@ -4,6 +4,7 @@ import static dev.quorumgate.state.apply.ScenarioReplica.withIdempotencyKey;
 import static dev.quorumgate.state.apply.TestPushes.key;
 import static dev.quorumgate.state.apply.TotalsReplica.post;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.PushPolicy;
@@ -43,9 +44,10 @@ class TableScenes {
 
     @BoundaryOffsets
     void overflowsRefusedPushTableAfterOneDay(int offset) {
-        stage.run(new Command.RecordRefusal(JOB, "because", "host:1"));
+        stage.run(new Command.RecordRefusal(JOB, Reason.of("because"), "host:1"));
         stage.runAfter(DAY.plusNanos(offset));
-        stage.runBatched(525, i -> new Command.RecordRefusal(key("job" + i / 21, "n", "n" + i), "because", "host:1"));
+        stage.runBatched(
+                525, i -> new Command.RecordRefusal(key("job" + i / 21, "n", "n" + i), Reason.of("because"), "host:1"));
     }
 
     @BoundaryOffsets

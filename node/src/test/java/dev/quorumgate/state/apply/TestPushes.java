@@ -1,5 +1,6 @@
 package dev.quorumgate.state.apply;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -71,6 +72,6 @@ public final class TestPushes {
     }
 
     public static Command failure(GroupingKey key, String reason) {
-        return new Command.RecordFailure(key, reason, StoreLimits.UNLIMITED, "test");
+        return new Command.RecordFailure(key, new Reason(reason), StoreLimits.UNLIMITED, "test");
     }
 }

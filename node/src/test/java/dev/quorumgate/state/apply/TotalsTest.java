@@ -73,7 +73,7 @@ class TotalsTest {
         assertThat(totals.push(KEY, push))
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
-                        refusal -> assertThat(refusal.reason()).contains(reason));
+                        refusal -> assertThat(refusal.reason().text()).contains(reason));
 
         assertThat(totals.samples()).isEqualTo(before).hasSize(5);
     }
@@ -265,7 +265,9 @@ class TotalsTest {
     }
 
     private String rejectedImport(long pushedAtNanos, boolean addToTotals) {
-        return ((Outcome.Rejected) runImport(pushedAtNanos, addToTotals)).reason();
+        return ((Outcome.Rejected) runImport(pushedAtNanos, addToTotals))
+                .reason()
+                .text();
     }
 
     private Optional<Hint> importCounter(long pushedAtNanos, boolean addToTotals) {

@@ -8,6 +8,7 @@ import static dev.quorumgate.state.apply.TestPushes.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.log.MultiEntryCommandRunner;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedFamily;
@@ -64,7 +65,7 @@ class TrashTest {
         applyOnePerSecond(deletion);
         assertThat(view.byKey().get(A)).isNull();
 
-        assertThat(restore(A)).isEqualTo(new Outcome.Restored(1, 0, ""));
+        assertThat(restore(A)).isEqualTo(new Outcome.Restored(1, 0, Reason.NONE));
 
         for (String name : List.of("m", "n", "push_time_seconds", "push_failure_time_seconds")) {
             GroupFamily old = before.family(A, name).orElseThrow();
@@ -83,7 +84,7 @@ class TrashTest {
         applyOnePerSecond(put(A, GAUGE), new Command.Wipe(), put(A));
         long digest = view.groupDigest(A);
 
-        assertThat(restore(A).reason()).contains("pushed again");
+        assertThat(restore(A).reason().text()).contains("pushed again");
         assertThat(view.groupDigest(A)).isEqualTo(digest);
     }
 
@@ -108,7 +109,7 @@ class TrashTest {
         Outcome.Restored result = restore(A, B);
 
         assertThat(result.groups()).isOne();
-        assertThat(result.reason()).contains("{job=\"a\"}", "counter");
+        assertThat(result.reason().text()).contains("{job=\"a\"}", "counter");
         assertThat(view.byKey().get(A)).isNull();
         applyOnePerSecond(new Command.Delete(key("c")));
         assertThat(restore(A).groups()).isOne();
@@ -133,7 +134,7 @@ class TrashTest {
 
         time = time.plusHours(1);
 
-        assertThat(restore(B).reason()).contains("not in the trash");
+        assertThat(restore(B).reason().text()).contains("not in the trash");
         assertThat(view.history().jobs().get("a")).isNotNull();
         assertThat(view.history().jobs().get("b")).isNull();
     }
@@ -193,7 +194,7 @@ class TrashTest {
                 MultiEntryCommandRunner.run(Command.Restore.of(keys, PushPolicy.CHECKED), this::append, this::append)
                         .join();
 
-        assertThat(result).isEqualTo(new Outcome.Restored(1200, 0, ""));
+        assertThat(result).isEqualTo(new Outcome.Restored(1200, 0, Reason.NONE));
         assertThat(view.position().appliedIndex()).isEqualTo(index + 3);
     }
 

@@ -3,6 +3,7 @@ package dev.quorumgate.state.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricType;
@@ -38,7 +39,7 @@ class PushCommandsTest {
                 TestPushes.key("a"),
                 TestPushes.family("m", MetricType.GAUGE, metric).withoutTimestamps());
 
-        assertThat(((Command.RecordFailure) command).reason()).endsWith("without blanks between its digits");
+        assertThat(((Command.RecordFailure) command).reason().text()).endsWith("without blanks between its digits");
     }
 
     @Test
@@ -83,18 +84,18 @@ class PushCommandsTest {
         errors.add(() -> {
             String error = "x".repeat(1 << 20);
             added.add(new WeakReference<>(error));
-            return error;
+            return Reason.ofPublic(error);
         });
 
         await().until(() -> {
             System.gc();
             return added.get(0).refersTo(null);
         });
-        assertThat(errors.build()).isEqualTo("x".repeat(3999) + "…");
+        assertThat(errors.build().text()).isEqualTo("x".repeat(3999) + "…");
     }
 
     private static String rejectionReason(Command command) {
         assertThat(command).isInstanceOf(Command.RecordFailure.class);
-        return ((Command.RecordFailure) command).reason();
+        return ((Command.RecordFailure) command).reason().text();
     }
 }

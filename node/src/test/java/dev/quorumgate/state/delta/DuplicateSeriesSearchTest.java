@@ -81,7 +81,7 @@ class DuplicateSeriesSearchTest {
                 .singleElement()
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
-                        rejected -> assertThat(rejected.reason())
+                        rejected -> assertThat(rejected.reason().text())
                                 .contains("group {job=\"large\",kind=\"of its own\"} holds this series"));
     }
 
@@ -102,7 +102,8 @@ class DuplicateSeriesSearchTest {
                 .singleElement()
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
-                        rejected -> assertThat(rejected.reason()).contains("group " + ownerKey + " holds this series"));
+                        rejected -> assertThat(rejected.reason().text())
+                                .contains("group " + ownerKey + " holds this series"));
     }
 
     /**

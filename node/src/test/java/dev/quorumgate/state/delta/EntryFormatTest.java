@@ -2,6 +2,7 @@ package dev.quorumgate.state.delta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.push.ExportReplica;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
@@ -95,9 +96,9 @@ class EntryFormatTest {
                 "",
                 "rack-7",
                 JobSettings.NONE,
-                "",
-                "",
-                "",
+                Reason.NONE,
+                Reason.NONE,
+                Reason.NONE,
                 true,
                 StoreLimits.UNLIMITED,
                 "test");
@@ -129,7 +130,7 @@ class EntryFormatTest {
                 .singleElement()
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
-                        rejected -> assertThat(rejected.reason()).contains(reason));
+                        rejected -> assertThat(rejected.reason().text()).contains(reason));
     }
 
     private static StateTransition apply(StateView view, int format, Command command) {

@@ -3,6 +3,7 @@ package dev.quorumgate.state.exports;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.Seeds;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Command;
@@ -107,6 +108,6 @@ class ExactTotalsTest {
         long deletion = deletions.remove(random.nextInt(deletions.size()));
         assertThat(etl.node.replica.run(
                         new Command.Restore(List.of(KEY), List.of(deletion), true, StoreLimits.UNLIMITED)))
-                .isEqualTo(new Outcome.Restored(1, 0, ""));
+                .isEqualTo(new Outcome.Restored(1, 0, Reason.NONE));
     }
 }

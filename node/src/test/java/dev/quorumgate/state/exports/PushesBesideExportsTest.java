@@ -8,6 +8,7 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.upDownCounter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.admin.cli.importing.BackupImportCommands;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricType;
@@ -176,7 +177,7 @@ class PushesBesideExportsTest {
         replica.useFormat(LogFormat.NEWEST);
         put("last 1\n");
 
-        assertThat(undo()).isEqualTo(new Outcome.Restored(1, 0, ""));
+        assertThat(undo()).isEqualTo(new Outcome.Restored(1, 0, Reason.NONE));
         assertThat(group().familyNames()).contains("last").doesNotContain("old");
         put("");
 

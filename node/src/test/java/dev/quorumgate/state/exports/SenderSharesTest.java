@@ -94,7 +94,7 @@ class SenderSharesTest {
 
         assertThat(etl.metricValue("sent_total")).isEqualTo(3);
         assertThat(result.refusedPoints().count()).isEqualTo(1);
-        assertThat(result.refusedPoints().formatMessage()).contains("more than its share");
+        assertThat(result.refusedPoints().toReason().text()).contains("more than its share");
     }
 
     @Test

@@ -7,6 +7,7 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.gauge;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.upDownCounter;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricCursor;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -61,7 +62,7 @@ class UndoOfExportsTest {
         etl.export("id=p", start, etl.advanceClock(1), upDownCounter("inflight", CUMULATIVE, 120));
 
         assertThat(etl.node.replica.run(new Command.Restore(List.of(KEY), true, StoreLimits.UNLIMITED)))
-                .isEqualTo(new Outcome.Restored(1, 0, ""));
+                .isEqualTo(new Outcome.Restored(1, 0, Reason.NONE));
 
         assertThat(Stream.of("rows_total", "errors_total", "queued", "fill", "system_cpu_time_total", "inflight")
                         .map(etl::metricValue))
@@ -108,7 +109,7 @@ class UndoOfExportsTest {
         int entries = etl.node.replica.log().size();
 
         assertThat(etl.node.replica.run(new Command.Restore(List.of(KEY), true, StoreLimits.UNLIMITED)))
-                .isEqualTo(new Outcome.Restored(1, 0, ""));
+                .isEqualTo(new Outcome.Restored(1, 0, Reason.NONE));
 
         assertThat(etl.node.replica.log().size() - entries).isGreaterThan(10);
         MetricFamily rows =

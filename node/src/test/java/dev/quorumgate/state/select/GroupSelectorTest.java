@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Command;
@@ -170,7 +171,7 @@ class GroupSelectorTest {
         assertThatThrownBy(() -> LabelMatcher.of("job", LabelMatcher.Operator.EQUAL, "\uD800"))
                 .isInstanceOf(InvalidSelectorException.class);
         assertThatThrownBy(() -> new Command.RecordFailure(
-                        TestPushes.key("a"), "\uDC00", StoreLimits.UNLIMITED, "10.1.2.3:4567"))
+                        TestPushes.key("a"), Reason.of("\uDC00"), StoreLimits.UNLIMITED, "10.1.2.3:4567"))
                 .isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -104,7 +104,7 @@ class SelectionTest {
         assertThat(refused.outcomes()).singleElement().satisfies(outcome -> {
             Outcome.Rejected rejected = (Outcome.Rejected) outcome;
             assertThat(rejected.cause()).isEqualTo(Outcome.Cause.LIMIT);
-            assertThat(rejected.reason()).startsWith("the patterns take too long to match: ");
+            assertThat(rejected.reason().text()).startsWith("the patterns take too long to match: ");
         });
         assertThat(refused.next().byKey().size()).isEqualTo(1);
         assertThat(accepted.next().byKey().size()).isZero();

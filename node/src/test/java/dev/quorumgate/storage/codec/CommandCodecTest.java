@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.proto.log.Command;
 import dev.quorumgate.proto.log.Family;
@@ -103,9 +104,9 @@ class CommandCodecTest {
                 "",
                 "db-1",
                 settings,
-                "",
-                "no such zone",
-                "unreadable result",
+                Reason.NONE,
+                Reason.of("no such zone"),
+                Reason.of("unreadable result"),
                 true,
                 StoreLimits.UNLIMITED,
                 "test");
@@ -136,7 +137,7 @@ class CommandCodecTest {
         assertThat(transition.next().position())
                 .isEqualTo(new StateView.Position(5, 3, 1_700_000_000_000_000_000L, -6111616244661958936L));
         Group group = Objects.requireNonNull(transition.next().byKey().get(TestPushes.key("a", "zone", "eu")));
-        assertThat(group.failure().reason()).isEqualTo("because");
+        assertThat(group.failure().reason().text()).isEqualTo("because");
         assertThat(transition.next().byKey().size()).isEqualTo(1);
     }
 
@@ -176,7 +177,7 @@ class CommandCodecTest {
                 new Outcome.Deferred(),
                 new Outcome.Unfinished(4, 0, Outcome.ACCEPTED),
                 new Outcome.Unfinished(5, 6, new Outcome.Accepted(6, Optional.of(new Hint.NotRestorable(2)))),
-                new Outcome.Unfinished(7, 3, new Outcome.Restored(2, 1, "because")));
+                new Outcome.Unfinished(7, 3, new Outcome.Restored(2, 1, Reason.of("because"))));
         ByteString encoded = OutcomeCodec.encode(outcomes);
 
         assertThat(OutcomeCodec.decode(encoded)).isEqualTo(outcomes);
@@ -196,8 +197,8 @@ class CommandCodecTest {
                 Outcome.ACCEPTED,
                 new Outcome.RetryTooLate(),
                 new Outcome.Accepted(0, Optional.of(new Hint.Repeated())),
-                new Outcome.Rejected(Outcome.Cause.LIMIT, "because", 3),
-                new Outcome.Rejected(Outcome.Cause.INCONSISTENT, "", 0));
+                new Outcome.Rejected(Outcome.Cause.LIMIT, Reason.of("because"), 3),
+                new Outcome.Rejected(Outcome.Cause.INCONSISTENT, Reason.NONE, 0));
         ByteString encoded = OutcomeCodec.encode(outcomes);
 
         assertThat(OutcomeCodec.decode(encoded, 13)).isEqualTo(outcomes);

@@ -3,6 +3,7 @@ package dev.quorumgate.storage.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.command.Command;
@@ -22,7 +23,7 @@ class LiveStoreTest {
         StateView view = CommandExecutor.dryRun(
                         StateView.EMPTY,
                         new Command.RecordFailure(
-                                GroupingKey.of(Map.of("job", "a")), "reason", StoreLimits.UNLIMITED, ""))
+                                GroupingKey.of(Map.of("job", "a")), Reason.of("reason"), StoreLimits.UNLIMITED, ""))
                 .next();
         Path data = Files.createDirectory(directory.resolve("data"));
         Path snapshot = directory.resolve("snapshot");

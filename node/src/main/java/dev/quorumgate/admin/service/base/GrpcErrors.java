@@ -112,7 +112,9 @@ public final class GrpcErrors {
 
     private StatusRuntimeException toGrpcError(RequestException refusal) {
         // Omit the advice that explanation() adds to a Raft log failure, because it is meant for HTTP clients.
-        String message = refusal.replicationFailure().map(Exception::getMessage).orElse(refusal.explanation());
+        String message = refusal.replicationFailure()
+                .map(Exception::getMessage)
+                .orElse(refusal.explanation().text());
         return switch (refusal.reason()) {
             case MALFORMED, UNSUPPORTED_TYPE, PUSH_LIMIT, TOO_LARGE -> invalidArgument(message);
             case UNAUTHORIZED, FORBIDDEN -> buildError(Code.PERMISSION_DENIED, message, null);

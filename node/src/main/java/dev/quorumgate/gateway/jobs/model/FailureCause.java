@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs.model;
 
 import dev.quorumgate.common.text.Quantities;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -19,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * Describes why a group's run or push failed.
  *
  * @param timeNanos the time of the failure, or the start of an unfinished run, in Unix nanoseconds
- * @param reason a human-readable explanation
+ * @param explanation why it failed, of which {@link #redact} leaves only what a client may see
  * @param source the client's address, or empty if unknown or hidden
  * @param output the tail of the run's output, or empty if there is none
  * @param host the host name sent by the client; may be empty
  */
 public record FailureCause(
-        Cause cause, GroupingKey key, long timeNanos, String reason, String source, String output, String host) {
+        Cause cause, GroupingKey key, long timeNanos, Reason explanation, String source, String output, String host) {
 
     /** The category of a failure, as shown in an alert's {@code cause} label. */
     public enum Cause {
@@ -68,8 +69,8 @@ public record FailureCause(
                 Cause.CONDITION,
                 key,
                 pushedAtNanos,
-                series + " is " + formatNumber(match.value()) + " (failed_when: "
-                        + match.condition().text() + ")",
+                Reason.ofPublic(series + " is " + formatNumber(match.value()) + " (failed_when: "
+                        + match.condition().text() + ")"),
                 "",
                 "",
                 "");
@@ -77,7 +78,13 @@ public record FailureCause(
 
     public static FailureCause forLastSuccessGauge(Group group, String reason) {
         return new FailureCause(
-                Cause.CONDITION, group.key(), group.pushTimeNanos(), reason + " (last_success)", "", "", "");
+                Cause.CONDITION,
+                group.key(),
+                group.pushTimeNanos(),
+                Reason.ofPublic(reason + " (last_success)"),
+                "",
+                "",
+                "");
     }
 
     public static FailureCause forUnfinishedRun(GroupingKey key, PingHistory.Start start, Duration limit, String log) {
@@ -85,7 +92,7 @@ public record FailureCause(
                 Cause.UNFINISHED,
                 key,
                 start.timeNanos(),
-                "the run did not finish within " + Quantities.formatShortDuration(limit),
+                Reason.ofPublic("the run did not finish within " + Quantities.formatShortDuration(limit)),
                 "",
                 log,
                 start.host());
@@ -93,7 +100,13 @@ public record FailureCause(
 
     public static FailureCause forHungProcess(GroupingKey key, Run process, String predicate) {
         return new FailureCause(
-                Cause.UNFINISHED, key, process.startOrEndNanos(), "the process " + predicate, "", "", process.host());
+                Cause.UNFINISHED,
+                key,
+                process.startOrEndNanos(),
+                Reason.ofPublic("the process " + predicate),
+                "",
+                "",
+                process.host());
     }
 
     public static FailureCause forInvalidSchedule(GroupingKey key, RunHistory.RecordedWarning error) {
@@ -101,31 +114,42 @@ public record FailureCause(
                 Cause.SCHEDULE,
                 key,
                 error.timeNanos(),
-                "the ping's schedule is invalid: " + error.warning().subject(),
+                Reason.of(
+                        "the ping's schedule is invalid: %s",
+                        error.warning().detail().orInput("the details are hidden")),
                 "",
                 "",
                 "");
     }
 
     /** Formats the reason for a failed run. Older runs no longer have their detail message. */
-    private static String formatReason(Run failedRun) {
+    private static Reason formatReason(Run failedRun) {
+        String value = formatNumber(failedRun.value());
+        boolean hasDetail = !failedRun.detail().isEmpty();
         return switch (failedRun.kind()) {
-            case EXITED -> "exit code " + (long) failedRun.value();
-            case FAILED -> failedRun.detail().isEmpty() ? "the job reported a failure" : failedRun.detail();
+            case EXITED -> Reason.of("exit code %s", (long) failedRun.value());
+            case FAILED ->
+                hasDetail
+                        ? failedRun.reason().orInput("cannot read the ping's result")
+                        : Reason.of("the job reported a failure");
             case CONDITION_MET ->
-                "the value " + formatNumber(failedRun.value()) + " was pushed (failed_when"
-                        + (failedRun.detail().isEmpty() ? "" : ": " + failedRun.detail()) + ")";
-            case REFUSED -> failedRun.detail().isEmpty() ? "the push was rejected" : failedRun.detail();
-            case PING_REFUSED -> "a ping could not create its group; see the Refused pushes page for the reason";
+                Reason.ofPublic("the value " + value + " was pushed (failed_when"
+                        + (hasDetail ? ": " + failedRun.detail() : "") + ")");
+            case REFUSED -> hasDetail ? failedRun.reason() : Reason.of("the push was rejected");
+            case PING_REFUSED ->
+                Reason.of("a ping could not create its group; see the Refused pushes page for the reason");
             case EXPORTED_FAILURE, EXPORTED_TOO_LITTLE ->
-                "the process has reported " + formatNumber(failedRun.value()) + " (failed_when: " + failedRun.detail()
-                        + ")";
-            case RECOVERED, EXPORTED -> "";
+                Reason.ofPublic("the process has reported " + value + " (failed_when: " + failedRun.detail() + ")");
+            case RECOVERED, EXPORTED -> Reason.NONE;
         };
     }
 
     private static String formatNumber(double value) {
         return value == (double) (long) value ? Long.toString((long) value) : Double.toString(value);
+    }
+
+    public String reason() {
+        return explanation.text();
     }
 
     /** Returns whether the failure explains why no run was reported. */
@@ -139,7 +163,7 @@ public record FailureCause(
                 cause,
                 key,
                 timeNanos,
-                cause == Cause.REFUSED ? redactor.redactReason(key, reason) : reason,
+                explanation.isPublic() ? explanation : Reason.ofPublic(redactor.redactReason(key, explanation)),
                 redactor.redactAddress(key, source),
                 redactor.redactOutput(key, output),
                 host);

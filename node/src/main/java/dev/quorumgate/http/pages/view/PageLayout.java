@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param baseUrl this node's user-facing base URL, without a trailing slash
  * @param prometheusUrl the Prometheus URL, or empty if none is configured
  * @param now the time at which the page is rendered
+ * @param isUpToDate false if the node may lack data, so that the page cannot tell that something does not exist
  * @param isAuthenticated true if the request had credentials, in which case commands copied from the page need them too
  * @param canLogIn true if the node has passwords, but has admitted the user without one
  */
@@ -34,6 +35,7 @@ public record PageLayout(
         Instant now,
         List<Notice> notices,
         Permissions permissions,
+        boolean isUpToDate,
         boolean isAuthenticated,
         boolean canLogIn) {
     /** A tab of the navigation bar. */

@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.openmetrics;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.model.Label;
@@ -33,7 +34,7 @@ final class ExemplarReader {
         scanner.skipByte();
         scanner.skipWhitespace();
         if (scanner.peek() != '{') {
-            throw scanner.newError("expected '{' at start of exemplar, found " + quoteCurrentByte());
+            throw scanner.newError(Reason.of("expected '{' at start of exemplar, found %s", quoteCurrentByte()));
         }
         Exemplar.Builder exemplar = Exemplar.newBuilder();
         readLabels(exemplar);
@@ -55,10 +56,11 @@ final class ExemplarReader {
             LabelPair label = readLabel();
             length += countCodePoints(label.getName()) + countCodePoints(label.getValue());
             if (length > LABELS_LENGTH_MAX) {
-                throw scanner.newError("labels of the exemplar have more than " + LABELS_LENGTH_MAX + " characters");
+                throw scanner.newError(
+                        Reason.of("labels of the exemplar have more than %s characters", LABELS_LENGTH_MAX));
             }
             if (!seenNames.add(label.getName())) {
-                throw scanner.newError("duplicate label names for the exemplar");
+                throw scanner.newError(Reason.of("duplicate label names for the exemplar"));
             }
             exemplar.addLabel(label);
             scanner.skipWhitespace();
@@ -66,7 +68,7 @@ final class ExemplarReader {
                 scanner.skipByte();
                 scanner.skipWhitespace();
             } else if (scanner.peek() != '}') {
-                throw scanner.newError("unexpected end of label value " + GoQuote.quote(label.getValue()));
+                throw scanner.newError(Reason.of("unexpected end of label value %s", GoQuote.quote(label.getValue())));
             }
         }
         scanner.skipByte();
@@ -76,18 +78,18 @@ final class ExemplarReader {
     private LabelPair readLabel() throws MalformedPushException {
         Token nameToken = elements.readLabelName();
         if (nameToken.isEmpty()) {
-            throw scanner.newError("invalid label name for the exemplar");
+            throw scanner.newError(Reason.of("invalid label name for the exemplar"));
         }
         String name = elements.toLabelName(nameToken);
         scanner.skipWhitespace();
         if (scanner.peek() != '=') {
-            throw scanner.newError("expected '=' after label name, found " + quoteCurrentByte());
+            throw scanner.newError(Reason.of("expected '=' after label name, found %s", quoteCurrentByte()));
         }
         scanner.skipByte();
         Token valueToken = elements.readLabelValue();
         String value = valueToken.decodeUtf8();
         if (value == null) {
-            throw scanner.newError("invalid label value ", valueToken);
+            throw scanner.newError(Reason.of("invalid label value "), valueToken);
         }
         Label label = scanner.memory().internLabel(name, value);
         return LabelPair.newBuilder()

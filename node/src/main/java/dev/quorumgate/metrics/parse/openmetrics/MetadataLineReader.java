@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.openmetrics;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.parse.text.ErrorHints;
 import dev.quorumgate.metrics.parse.text.TextElementReader;
@@ -37,7 +38,8 @@ final class MetadataLineReader {
             OpenMetricsFamilyBuilder family = readFamily();
             family.setUnit(readUnit());
         } else {
-            throw scanner.newError("expected TYPE, HELP or UNIT after '#', or EOF in the last line, got ", keyword);
+            throw scanner.newError(
+                    Reason.of("expected TYPE, HELP or UNIT after '#', or EOF in the last line, got "), keyword);
         }
     }
 
@@ -45,7 +47,7 @@ final class MetadataLineReader {
         scanner.skipWhitespace();
         Token token = elements.readMetricName();
         if (token.isEmpty() || !(scanner.isAtWhitespace() || scanner.isAtLineEnd())) {
-            throw scanner.newError("invalid metric name in comment", ErrorHints.PLAIN_NAMES);
+            throw scanner.newError(Reason.of("invalid metric name in comment"), ErrorHints.PLAIN_NAMES);
         }
         OpenMetricsFamilyBuilder family = families.familyForMetadata(elements.toMetricName(token));
         scanner.skipWhitespace();
@@ -57,7 +59,9 @@ final class MetadataLineReader {
         Optional<OpenMetricsType> type = Optional.ofNullable(token.decodeUtf8()).flatMap(OpenMetricsType::of);
         if (type.isEmpty()) {
             throw scanner.newError(
-                    "unknown metric type ", token, "types of OpenMetrics are " + OpenMetricsType.formatKeywords());
+                    Reason.of("unknown metric type "),
+                    token,
+                    Reason.of("types of OpenMetrics are %s", Reason.ofPublic(OpenMetricsType.formatKeywords())));
         }
         return type.get();
     }
@@ -66,7 +70,7 @@ final class MetadataLineReader {
         Token token = scanner.readRestOfLine();
         String unit = token.decodeUtf8();
         if (unit == null) {
-            throw scanner.newError("unit is not UTF-8: ", token);
+            throw scanner.newError(Reason.of("unit is not UTF-8: "), token);
         }
         return unit;
     }

@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.openmetrics;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.model.PushedFamily;
@@ -43,7 +44,7 @@ final class OpenMetricsFamilies implements FamilyResolver<OpenMetricsFamilyBuild
         }
         if (current.hasSamples()) {
             throw scanner.newError(
-                    "TYPE, HELP and UNIT of metric " + GoQuote.quote(name) + " must come before its samples");
+                    Reason.of("TYPE, HELP and UNIT of metric %s must come before its samples", GoQuote.quote(name)));
         }
         return current;
     }
@@ -69,7 +70,7 @@ final class OpenMetricsFamilies implements FamilyResolver<OpenMetricsFamilyBuild
     private void reserveName(String name) throws MalformedPushException {
         if (!seenNames.add(name)) {
             throw scanner.newError(
-                    "metric " + GoQuote.quote(name) + " occurs twice; all lines of a metric must be together");
+                    Reason.of("metric %s occurs twice; all lines of a metric must be together", GoQuote.quote(name)));
         }
     }
 

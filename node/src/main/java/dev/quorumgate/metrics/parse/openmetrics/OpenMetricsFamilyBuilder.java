@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.openmetrics;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.Decimals;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
@@ -79,13 +80,13 @@ final class OpenMetricsFamilyBuilder implements SampleFamilyBuilder {
         }
         if (!newUnit.isEmpty() && !name.endsWith("_" + newUnit)) {
             throw scanner.newError(
-                    "unit " + GoQuote.quote(newUnit) + " is not the suffix of metric name " + quotedName());
+                    Reason.of("unit %s is not the suffix of metric name %s", GoQuote.quote(newUnit), quotedName()));
         }
         unit = Optional.of(newUnit);
     }
 
     private MalformedPushException duplicateLineError(String keyword) {
-        return scanner.newError("second " + keyword + " line for metric name " + quotedName());
+        return scanner.newError(Reason.of("second %s line for metric name %s", Reason.ofPublic(keyword), quotedName()));
     }
 
     /** Returns whether a sample name is the family name plus a suffix that the family's type allows. */
@@ -100,8 +101,9 @@ final class OpenMetricsFamilyBuilder implements SampleFamilyBuilder {
     @Override
     public SamplePart classifySample(String sampleName) throws MalformedPushException {
         return findSamplePart(sampleName)
-                .orElseThrow(() -> scanner.newError("samples of " + describeFamily() + " are named "
-                        + type.formatSampleNames(name) + ", got " + GoQuote.quote(sampleName)));
+                .orElseThrow(() -> scanner.newError(Reason.of(
+                        "samples of %s are named %s, got %s",
+                        describeFamily(), type.formatSampleNames(name), GoQuote.quote(sampleName))));
     }
 
     @Override
@@ -147,8 +149,8 @@ final class OpenMetricsFamilyBuilder implements SampleFamilyBuilder {
             case STATESET -> {
                 requireValidValue(value == 0 || value == 1, "the value 0 or 1", value);
                 if (labels.stream().noneMatch(label -> label.name().equals(name))) {
-                    throw scanner.newError(
-                            describeFamily() + " needs a label " + quotedName() + " with the name of the state");
+                    throw scanner.newError(Reason.of(
+                            "%s needs a label %s with the name of the state", describeFamily(), quotedName()));
                 }
             }
             case HISTOGRAM, GAUGEHISTOGRAM -> requireBoundLabel(bound, "le");
@@ -161,13 +163,15 @@ final class OpenMetricsFamilyBuilder implements SampleFamilyBuilder {
 
     private void requireValidValue(boolean isValid, String expected, double value) throws MalformedPushException {
         if (!isValid) {
-            throw scanner.newError(describeFamily() + " needs " + expected + ", got " + Decimals.format(value));
+            throw scanner.newError(Reason.of(
+                    "%s needs %s, got %s", describeFamily(), Reason.ofPublic(expected), Decimals.format(value)));
         }
     }
 
     private void requireBoundLabel(double bound, String label) throws MalformedPushException {
         if (Double.isNaN(bound)) {
-            throw scanner.newError(describeFamily() + " needs a number in label \"" + label + "\"");
+            throw scanner.newError(
+                    Reason.of("%s needs a number in label \"%s\"", describeFamily(), Reason.ofPublic(label)));
         }
     }
 
@@ -178,7 +182,7 @@ final class OpenMetricsFamilyBuilder implements SampleFamilyBuilder {
     List<PushedFamily> build() throws MalformedPushException {
         boolean unitless = type == OpenMetricsType.INFO || type == OpenMetricsType.STATESET;
         if (unitless && unit.filter(text -> !text.isEmpty()).isPresent()) {
-            throw scanner.newError(describeFamily() + " must not have a unit");
+            throw scanner.newError(Reason.of("%s must not have a unit", describeFamily()));
         }
         FamilyMetadata metadata = new FamilyMetadata(
                 type.storedName(name), type.storedType(), help, unit.filter(text -> !text.isEmpty()));
@@ -189,8 +193,8 @@ final class OpenMetricsFamilyBuilder implements SampleFamilyBuilder {
         return families;
     }
 
-    private String describeFamily() {
-        return type.keyword() + " " + quotedName();
+    private Reason describeFamily() {
+        return Reason.of("%s %s", Reason.ofPublic(type.keyword()), quotedName());
     }
 
     private String quotedName() {

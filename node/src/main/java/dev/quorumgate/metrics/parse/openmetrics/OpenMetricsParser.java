@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.openmetrics;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.format.ParserMemory;
@@ -45,7 +46,7 @@ public final class OpenMetricsParser {
             }
         }
         if (eofOffset.isEmpty()) {
-            throw scanner.newError("the last line is not \"# EOF\"");
+            throw scanner.newError(Reason.of("the last line is not \"# EOF\""));
         }
         return families.build();
     }

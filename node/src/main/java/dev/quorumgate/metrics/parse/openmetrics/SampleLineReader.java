@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.openmetrics;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.Decimals;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
@@ -35,14 +36,15 @@ final class SampleLineReader {
         }
         if (!scanner.isAtLineEnd() && scanner.peek() == '#') {
             if (!family.type().allowsExemplars(series.samplePart())) {
-                throw scanner.newError(
-                        "only totals of counters and buckets have exemplars, metric " + GoQuote.quote(family.name())
-                                + " is of type " + family.type().keyword());
+                throw scanner.newError(Reason.of(
+                        "only totals of counters and buckets have exemplars, metric %s is of type %s",
+                        GoQuote.quote(family.name()),
+                        Reason.ofPublic(family.type().keyword())));
             }
             family.samples().attachExemplar(exemplarReader.read());
         }
         if (!scanner.isAtLineEnd()) {
-            throw scanner.newError("spurious string after the sample: ", scanner.readRestOfLine());
+            throw scanner.newError(Reason.of("spurious string after the sample: "), scanner.readRestOfLine());
         }
     }
 }

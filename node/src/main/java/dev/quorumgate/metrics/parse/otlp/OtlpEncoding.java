@@ -1,6 +1,7 @@
 package dev.quorumgate.metrics.parse.otlp;
 
 import com.google.protobuf.Message;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.ParserMemory;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
@@ -47,9 +48,10 @@ public enum OtlpEncoding {
                 this == JSON ? OtlpJson.parseRequest(body) : OtlpProtobuf.parseRequest(body, memory);
         if (request.getResourceMetricsCount() > RESOURCES_MAX) {
             throw new MalformedPushException(
-                    "the export has " + request.getResourceMetricsCount() + " resources, and the limit is "
-                            + RESOURCES_MAX,
-                    "send smaller batches");
+                    Reason.of(
+                            "the export has %s resources, and the limit is %s",
+                            request.getResourceMetricsCount(), RESOURCES_MAX),
+                    Reason.of("send smaller batches"));
         }
         return ExportedResource.markSiblings(request.getResourceMetricsList().stream()
                 .map(ResourceReader::read)

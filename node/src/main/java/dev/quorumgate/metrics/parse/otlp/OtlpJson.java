@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import io.opentelemetry.proto.collector.metrics.v1.ExportMetricsServiceRequest;
@@ -61,9 +62,11 @@ final class OtlpJson {
         } catch (JacksonException e) {
             String line =
                     e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr();
-            throw new MalformedPushException("the body is not valid JSON" + line + ": "
-                    + truncateForError(
-                            e.getOriginalMessage().replaceFirst("(?s)(: enable `| \\(not recognized as one).*", "")));
+            throw new MalformedPushException(Reason.of(
+                    "the body is not valid JSON%s: %s",
+                    Reason.ofPublic(line),
+                    truncateForError(
+                            e.getOriginalMessage().replaceFirst("(?s)(: enable `| \\(not recognized as one).*", ""))));
         }
         return request.build();
     }
@@ -193,8 +196,10 @@ final class OtlpJson {
 
     private MalformedPushException unexpectedValueError(String expected) {
         String path = json.streamReadContext().pathAsPointer().toString();
-        return new MalformedPushException(
-                (path.isEmpty() ? "the body" : truncateForError(path)) + ": expected " + expected);
+        return new MalformedPushException(Reason.of(
+                "%s: expected %s",
+                path.isEmpty() ? Reason.of("the body") : Reason.ofInput(truncateForError(path), "a field"),
+                Reason.ofPublic(expected)));
     }
 
     private static String truncateForError(String text) {

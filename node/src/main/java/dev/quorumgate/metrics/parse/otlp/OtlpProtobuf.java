@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.otlp;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.ParserMemory;
 import dev.quorumgate.metrics.format.Utf8;
@@ -28,8 +29,9 @@ final class OtlpProtobuf {
             return ExportMetricsServiceRequest.parseFrom(bytes);
         } catch (IOException e) {
             throw new MalformedPushException(
-                    "the body is not an ExportMetricsServiceRequest in protobuf: " + e.getMessage(),
-                    "JSON needs Content-Type: application/json, and a compressed body needs Content-Encoding: gzip");
+                    Reason.of("the body is not an ExportMetricsServiceRequest in protobuf: %s", e.getMessage()),
+                    Reason.of(
+                            "JSON needs Content-Type: application/json, and a compressed body needs Content-Encoding: gzip"));
         }
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.otlp;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportedFamily;
@@ -155,8 +156,11 @@ final class ResourceReader {
                 : Optional.empty();
     }
 
+    /** The reason is public, so it must quote no name, attribute or value. */
     private void rejectPoints(Metric metric, long pointCount, String reason) {
-        refused = refused.plus(pointCount, "the metric \"" + Utf16.truncate(metric.getName(), 100) + "\" " + reason);
+        refused = refused.plus(
+                pointCount,
+                Reason.of("the metric \"%s\" %s", Utf16.truncate(metric.getName(), 100), Reason.ofPublic(reason)));
     }
 
     private byte[] encodeValue(Point point, FamilyMetadata metadata, Temporality temporality)

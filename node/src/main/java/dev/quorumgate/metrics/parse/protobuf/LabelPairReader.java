@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.protobuf;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.ParserMemory;
@@ -54,8 +55,9 @@ final class LabelPairReader {
     private String readString(String errorPrefix) throws WireFormatException, MalformedPushException {
         String text = reader.readString();
         if (text == null) {
-            throw new MalformedPushException(
-                    errorPrefix + reader.quoteLastString() + " of metric " + GoQuote.quote(metricName));
+            throw new MalformedPushException(Reason.of(
+                    "%s%s of metric %s",
+                    Reason.ofPublic(errorPrefix), reader.quoteLastString(), GoQuote.quote(metricName)));
         }
         return text;
     }

@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.protobuf;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.ParserMemory;
@@ -7,6 +8,7 @@ import dev.quorumgate.metrics.model.FamilyMetadata;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.metrics.model.PushedMetric;
+import dev.quorumgate.metrics.model.ReasonParts;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -73,8 +75,11 @@ public final class MetricMessageReader {
         byte[] bytes = copyValueBytes(copiedUpTo, reader.position());
         reader.leaveDelimited(outerEnd);
         if (error != null) {
-            throw new MalformedPushException(
-                    "metric " + GoQuote.quote(family.name()) + " " + Label.format(labels) + ": " + error);
+            throw new MalformedPushException(Reason.of(
+                    "metric %s %s: %s",
+                    GoQuote.quote(family.name()),
+                    ReasonParts.labels(labels),
+                    Reason.ofInput(error, "its counts or buckets are invalid")));
         }
         return new PushedMetric(labels, bytes, timestamp, matchesFamilyType());
     }
@@ -82,8 +87,8 @@ public final class MetricMessageReader {
     private void readLabel() throws WireFormatException, MalformedPushException {
         Label label = labelReader.read();
         if (label.name().isEmpty()) {
-            throw new MalformedPushException(
-                    "invalid label name " + GoQuote.quote(label.name()) + " of metric " + GoQuote.quote(family.name()));
+            throw new MalformedPushException(Reason.of(
+                    "invalid label name %s of metric %s", GoQuote.quote(label.name()), GoQuote.quote(family.name())));
         }
         labels.add(label);
     }

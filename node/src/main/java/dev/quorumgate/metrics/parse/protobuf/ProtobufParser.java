@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.protobuf;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.ParserMemory;
@@ -72,7 +73,7 @@ public final class ProtobufParser {
                 families.merge(parsedFamily.name(), parsedFamily, ProtobufParser::resolveRepeatedName);
             } catch (WireFormatException e) {
                 throw new MalformedPushException(
-                        "proto: cannot parse invalid wire-format data", describePosition(messageNumber));
+                        Reason.of("proto: cannot parse invalid wire-format data"), describePosition(messageNumber));
             } catch (MalformedPushException e) {
                 throw e.withDetail(describePosition(messageNumber));
             }
@@ -110,9 +111,10 @@ public final class ProtobufParser {
             return reader.enterDelimited();
         } catch (WireFormatException e) {
             throw new MalformedPushException(
-                    "unexpected EOF",
-                    "message " + messageNumber + " at byte " + start + " ends after the body; "
-                            + "each MetricFamily must be preceded by its length, as a varint");
+                    Reason.of("unexpected EOF"),
+                    Reason.of(
+                            "message %s at byte %s ends after the body; each MetricFamily must be preceded by its length, as a varint",
+                            messageNumber, start));
         }
     }
 
@@ -120,10 +122,13 @@ public final class ProtobufParser {
      * Describes the parser's position for an error message, such as {@code messageNumber 2 ("m"), metric 5, before byte
      * 123 of the decoded body}.
      */
-    private String describePosition(int messageNumber) {
-        return "message " + messageNumber + (familyName.isEmpty() ? "" : " (" + GoQuote.quote(familyName) + ")")
-                + (metricNumber == 0 ? "" : ", metric " + metricNumber) + ", before byte " + reader.position()
-                + " of the decoded body";
+    private Reason describePosition(int messageNumber) {
+        return Reason.of(
+                "message %s%s%s, before byte %s of the decoded body",
+                messageNumber,
+                Reason.ofInput(familyName.isEmpty() ? "" : " (" + GoQuote.quote(familyName) + ")", ""),
+                metricNumber == 0 ? Reason.NONE : Reason.of(", metric %s", metricNumber),
+                reader.position());
     }
 
     private PushedFamily parseFamily() throws WireFormatException, MalformedPushException {
@@ -165,7 +170,7 @@ public final class ProtobufParser {
             }
         }
         if (name.isEmpty()) {
-            throw new MalformedPushException("invalid metric name " + GoQuote.quote(name));
+            throw new MalformedPushException(Reason.of("invalid metric name %s", GoQuote.quote(name)));
         }
         return new FamilyMetadata(name, toMetricType(type, name), help, unit);
     }
@@ -173,7 +178,7 @@ public final class ProtobufParser {
     private String readName() throws WireFormatException, MalformedPushException {
         String name = reader.readString();
         if (name == null) {
-            throw new MalformedPushException("invalid metric name " + reader.quoteLastString());
+            throw new MalformedPushException(Reason.of("invalid metric name %s", reader.quoteLastString()));
         }
         return name;
     }
@@ -181,8 +186,9 @@ public final class ProtobufParser {
     private String readString(String fieldName, String metricName) throws WireFormatException, MalformedPushException {
         String text = reader.readString();
         if (text == null) {
-            throw new MalformedPushException(fieldName + " of metric " + GoQuote.quote(metricName) + " is not UTF-8: "
-                    + reader.quoteLastString());
+            throw new MalformedPushException(Reason.of(
+                    "%s of metric %s is not UTF-8: %s",
+                    Reason.ofPublic(fieldName), GoQuote.quote(metricName), reader.quoteLastString()));
         }
         return text;
     }
@@ -190,7 +196,8 @@ public final class ProtobufParser {
     private static MetricType toMetricType(int number, String name) throws MalformedPushException {
         Optional<MetricType> type = MetricType.ofNumber(number);
         if (type.isEmpty()) {
-            throw new MalformedPushException("unknown metric type " + number + " of metric " + GoQuote.quote(name));
+            throw new MalformedPushException(
+                    Reason.of("unknown metric type %s of metric %s", number, GoQuote.quote(name)));
         }
         return type.get();
     }

@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.text;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
@@ -74,10 +75,10 @@ public final class CommentLineParser {
             readDeclaration(isHelp, mayBeFreeText);
         } else if (isTypeWithUnicodeSpace(keyword)) {
             throw scanner.newError(
-                    "invalid comment ",
+                    Reason.of("invalid comment "),
                     keyword,
                     ConfusableCharacters.findHint(String.valueOf(keyword.decodeUtf8()))
-                            .orElse(""));
+                            .orElse(Reason.NONE));
         }
     }
 
@@ -103,7 +104,7 @@ public final class CommentLineParser {
             if (isHelp || mayBeFreeText) {
                 return; // no metric can have such a name
             }
-            throw scanner.newError("invalid metric name in comment", ErrorHints.PLAIN_NAMES);
+            throw scanner.newError(Reason.of("invalid metric name in comment"), ErrorHints.PLAIN_NAMES);
         }
         String name = elements.toMetricName(nameToken);
         TextFamilyBuilder family = families.resolveFamily(name);
@@ -138,16 +139,18 @@ public final class CommentLineParser {
         }
         if (type == null) {
             throw scanner.newError(
-                    "unknown metric type ",
+                    Reason.of("unknown metric type "),
                     typeName,
                     scanner.hasLiteralBackslashN() ? ErrorHints.LITERAL_BACKSLASH_N : ErrorHints.TYPES);
         }
         if (!tryDeclareType(family, type)) {
             throw scanner.newError(
-                    "second TYPE line for metric name " + GoQuote.quote(family.name())
-                            + ", or TYPE reported after samples",
-                    "it is " + family.type().lowerCaseName() + " in the lines above, and " + type.lowerCaseName()
-                            + " here");
+                    Reason.of(
+                            "second TYPE line for metric name %s, or TYPE reported after samples",
+                            GoQuote.quote(family.name())),
+                    Reason.of(
+                            "it is %s in the lines above, and %s here",
+                            Reason.ofPublic(family.type().lowerCaseName()), Reason.ofPublic(type.lowerCaseName())));
         }
         scanner.cacheLine(lineCache, new Declaration(name, null, type));
     }

@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.text;
 
+import dev.quorumgate.common.text.Reason;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
@@ -38,7 +39,7 @@ final class ConfusableCharacters {
     private ConfusableCharacters() {}
 
     /** Returns a hint if a confusable character starts at the given byte offset. */
-    static Optional<String> findHintAt(byte[] text, int offset, int end) {
+    static Optional<Reason> findHintAt(byte[] text, int offset, int end) {
         int length = Math.min(CHAR_BYTES_MAX, end - offset);
         if (length < 2 || text[offset] >= 0) {
             return Optional.empty();
@@ -47,7 +48,7 @@ final class ConfusableCharacters {
     }
 
     /** Returns a hint for the first confusable character in a string, if any. */
-    static Optional<String> findHint(String text) {
+    static Optional<Reason> findHint(String text) {
         return text.chars()
                 .mapToObj(c -> (char) c)
                 .filter(REPLACEMENTS::containsKey)
@@ -55,11 +56,12 @@ final class ConfusableCharacters {
                 .map(ConfusableCharacters::formatHint);
     }
 
-    private static String formatHint(char character) {
-        return "this is the character U+%04X (%s), probably copied from a web page or a document; write %s instead"
-                .formatted(
-                        (int) character,
-                        Character.getName(character).toLowerCase(Locale.ROOT),
-                        REPLACEMENTS.get(character));
+    private static Reason formatHint(char character) {
+        return Reason.ofPublic(
+                "this is the character U+%04X (%s), probably copied from a web page or a document; write %s instead"
+                        .formatted(
+                                (int) character,
+                                Character.getName(character).toLowerCase(Locale.ROOT),
+                                REPLACEMENTS.get(character)));
     }
 }

@@ -1,10 +1,12 @@
 package dev.quorumgate.metrics.parse.text;
 
 import com.google.protobuf.Timestamp;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.PushedMetric;
+import dev.quorumgate.metrics.model.ReasonParts;
 import dev.quorumgate.proto.client.Counter;
 import dev.quorumgate.proto.client.Exemplar;
 import dev.quorumgate.proto.client.Metric;
@@ -39,7 +41,8 @@ public final class CounterSamples implements FamilySamples {
         if (part == SamplePart.CREATED) {
             counter.created = UnixSeconds.toTimestamp(value);
         } else if (counter.hasTotal) {
-            throw scanner.newError("second sample for counter " + GoQuote.quote(name) + " " + Label.format(labels));
+            throw scanner.newError(
+                    Reason.of("second sample for counter %s %s", GoQuote.quote(name), ReasonParts.labels(labels)));
         } else {
             counter.total = value;
             counter.hasTotal = true;
@@ -61,8 +64,9 @@ public final class CounterSamples implements FamilySamples {
         List<PushedMetric> result = new ArrayList<>(counters.values().size());
         for (CounterBuilder counter : counters.values()) {
             if (!counter.hasTotal) {
-                throw scanner.newError("counter " + GoQuote.quote(name) + " " + Label.format(counter.labels)
-                        + " has a \"_created\" sample and no \"_total\"");
+                throw scanner.newError(Reason.of(
+                        "counter %s %s has a \"_created\" sample and no \"_total\"",
+                        GoQuote.quote(name), ReasonParts.labels(counter.labels)));
             }
             byte[] value = counter.toProto().toByteArray();
             result.add(new PushedMetric(counter.labels, value, counter.timestamp, true));

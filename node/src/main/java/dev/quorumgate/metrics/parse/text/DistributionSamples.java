@@ -1,10 +1,12 @@
 package dev.quorumgate.metrics.parse.text;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.Decimals;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.PushedMetric;
+import dev.quorumgate.metrics.model.ReasonParts;
 import dev.quorumgate.proto.client.Exemplar;
 import dev.quorumgate.proto.client.Metric;
 import java.util.ArrayList;
@@ -70,27 +72,32 @@ abstract sealed class DistributionSamples implements FamilySamples permits Summa
 
     private void addValue(DistributionBuilder metric, double bound, double value) throws MalformedPushException {
         if (!metric.addValue(bound, value)) {
-            throw scanner.newError("second sample with '" + boundLabel + "' label \"" + Decimals.format(bound)
-                    + "\" for " + describeFamily() + " " + Label.format(metric.labels()));
+            throw scanner.newError(Reason.of(
+                    "second sample with '%s' label \"%s\" for %s %s",
+                    Reason.ofPublic(boundLabel),
+                    Decimals.format(bound),
+                    describeFamily(),
+                    ReasonParts.labels(metric.labels())));
         }
     }
 
     /** Rejects an observation count that is negative or NaN. */
     final void checkNonNegative(String description, double count) throws MalformedPushException {
         if (count < 0) {
-            throw newError("negative " + description);
+            throw newError(Reason.of("negative %s", Reason.ofPublic(description)));
         }
         if (Double.isNaN(count)) {
-            throw scanner.newError(description + " for " + describeFamily() + " is not a number");
+            throw scanner.newError(
+                    Reason.of("%s for %s is not a number", Reason.ofPublic(description), describeFamily()));
         }
     }
 
-    final MalformedPushException newError(String message) {
-        return scanner.newError(message + " for " + describeFamily());
+    final MalformedPushException newError(Reason message) {
+        return scanner.newError(Reason.of("%s for %s", message, describeFamily()));
     }
 
-    private String describeFamily() {
-        return type + " " + GoQuote.quote(name);
+    private Reason describeFamily() {
+        return Reason.of("%s %s", Reason.ofPublic(type), GoQuote.quote(name));
     }
 
     @Override

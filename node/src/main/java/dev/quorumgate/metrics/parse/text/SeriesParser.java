@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.text;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.model.Label;
@@ -85,7 +86,8 @@ public final class SeriesParser<F extends SampleFamilyBuilder> {
         while (scanner.peek() != '}') {
             Token token = elements.readLabelName();
             if (token.isEmpty()) {
-                throw scanner.newError("invalid label name for metric " + quotedName(), ErrorHints.PLAIN_NAMES);
+                throw scanner.newError(
+                        Reason.of("invalid label name for metric %s", quotedName()), ErrorHints.PLAIN_NAMES);
             }
             scanner.skipWhitespace();
             if (scanner.peek() == '=') {
@@ -94,7 +96,8 @@ public final class SeriesParser<F extends SampleFamilyBuilder> {
                 readNameInBraces(token);
             } else {
                 throw scanner.newError(
-                        "expected '=' after label name, found " + quoteCurrentByte(), ErrorHints.PLAIN_NAMES);
+                        Reason.of("expected '=' after label name, found %s", quoteCurrentByte()),
+                        ErrorHints.PLAIN_NAMES);
             }
             if (scanner.peek() == ',') {
                 scanner.skipByte();
@@ -114,11 +117,12 @@ public final class SeriesParser<F extends SampleFamilyBuilder> {
      */
     private void readNameInBraces(Token token) throws MalformedPushException {
         if (family != null) {
-            throw scanner.newError("multiple metric names for metric " + quotedName());
+            throw scanner.newError(Reason.of("multiple metric names for metric %s", quotedName()));
         }
         if (!isAtLabelEnd()) {
             throw scanner.newError(
-                    "unexpected end of metric name " + quoteCurrentByte(), ErrorHints.forByteAfterName(scanner.peek()));
+                    Reason.of("unexpected end of metric name %s", quoteCurrentByte()),
+                    ErrorHints.forByteAfterName(scanner.peek()));
         }
         selectFamily(elements.toMetricName(token));
         for (Label label : labels) {
@@ -134,20 +138,21 @@ public final class SeriesParser<F extends SampleFamilyBuilder> {
     private void readLabel(Token nameToken) throws MalformedPushException {
         if (nameToken.contentEquals("__name__")) {
             throw scanner.newError(
-                    "label name \"__name__\" is reserved", "write the name of the metric before the braces");
+                    Reason.of("label name \"__name__\" is reserved"),
+                    Reason.of("write the name of the metric before the braces"));
         }
         String name = elements.toLabelName(nameToken);
         boolean isBound = isBoundLabel(name);
         if (isBound ? hasBound : isDuplicateLabel(name)) {
             throw scanner.newError(
-                    "duplicate label names for metric " + quotedName(),
-                    "the label " + GoQuote.quote(name) + " occurs twice");
+                    Reason.of("duplicate label names for metric %s", quotedName()),
+                    Reason.of("the label %s occurs twice", GoQuote.quote(name)));
         }
         scanner.skipByte();
         Token valueToken = elements.readLabelValue();
         String value = valueToken.decodeUtf8();
         if (value == null) {
-            throw scanner.newError("invalid label value ", valueToken, "label values are UTF-8");
+            throw scanner.newError(Reason.of("invalid label value "), valueToken, Reason.of("label values are UTF-8"));
         }
         Label label = scanner.memory().internLabel(name, value);
         if (isBound) {
@@ -158,8 +163,8 @@ public final class SeriesParser<F extends SampleFamilyBuilder> {
         scanner.skipWhitespace();
         if (!isAtLabelEnd()) {
             throw scanner.newError(
-                    "unexpected end of label value " + GoQuote.quote(value),
-                    "a comma or the closing brace must follow; a quote inside a value is written \\\"");
+                    Reason.of("unexpected end of label value %s", GoQuote.quote(value)),
+                    Reason.of("a comma or the closing brace must follow; a quote inside a value is written \\\""));
         }
     }
 
@@ -188,8 +193,9 @@ public final class SeriesParser<F extends SampleFamilyBuilder> {
             bound = DecimalParser.parse(value, 0, value.length);
         } catch (NotAFloatException e) {
             throw scanner.newError(
-                    "expected float as value for '" + label.name() + "' label, got "
-                            + GoQuote.quote(value, 0, value.length),
+                    Reason.of(
+                            "expected float as value for '%s' label, got %s",
+                            label.name(), GoQuote.quote(value, 0, value.length)),
                     ErrorHints.forInvalidNumber(label.value(), false));
         }
         hasBound = true;
@@ -213,6 +219,6 @@ public final class SeriesParser<F extends SampleFamilyBuilder> {
     }
 
     private MalformedPushException missingNameError() {
-        return scanner.missingNameError("invalid metric name");
+        return scanner.missingNameError();
     }
 }

@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.text;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.Counts;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.proto.client.Metric;
@@ -16,7 +17,7 @@ public final class SummarySamples extends DistributionSamples {
     void checkCount(double count) throws MalformedPushException {
         checkNonNegative("count", count);
         if (!Counts.fitsInUint64(count)) {
-            throw newError("count beyond 64 bits");
+            throw newError(Reason.of("count beyond 64 bits"));
         }
     }
 

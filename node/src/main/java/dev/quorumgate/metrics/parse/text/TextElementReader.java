@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.text;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.Decimals;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.metrics.format.MalformedPushException;
@@ -37,7 +38,7 @@ public final class TextElementReader {
         scanner.skipWhitespace();
         if (scanner.peek() != '"') {
             throw scanner.newError(
-                    "expected '\"' at start of label value, found " + GoQuote.quoteByte(scanner.peek()),
+                    Reason.of("expected '\"' at start of label value, found %s", GoQuote.quoteByte(scanner.peek())),
                     ErrorHints.LABEL_VALUE);
         }
         return readQuotedString("label value");
@@ -48,8 +49,8 @@ public final class TextElementReader {
         Token token = scanner.readEscaped('\n');
         String text = token.decodeUtf8();
         if (text == null) {
-            throw scanner.newError(
-                    "help text of metric " + GoQuote.quote(metricName) + " is not UTF-8: " + token.toQuotedString());
+            throw scanner.newError(Reason.of(
+                    "help text of metric %s is not UTF-8: %s", GoQuote.quote(metricName), token.toQuotedString()));
         }
         return text;
     }
@@ -60,7 +61,8 @@ public final class TextElementReader {
         try {
             return token.toDouble();
         } catch (NotAFloatException e) {
-            throw scanner.invalidNumberError("expected float as " + description + ", got ", token);
+            throw scanner.invalidNumberError(
+                    Reason.of("expected float as %s, got ", Reason.ofPublic(description)), token);
         }
     }
 
@@ -68,7 +70,7 @@ public final class TextElementReader {
     public double readTimestamp() throws MalformedPushException {
         double seconds = readFloat("timestamp");
         if (!UnixSeconds.isInRange(seconds)) {
-            throw scanner.newError("expected Unix seconds as timestamp, got " + Decimals.format(seconds));
+            throw scanner.newError(Reason.of("expected Unix seconds as timestamp, got %s", Decimals.format(seconds)));
         }
         return seconds;
     }
@@ -80,7 +82,7 @@ public final class TextElementReader {
         }
         String name = token.decodeUtf8();
         if (name == null || !rules.isValidMetricName(name)) {
-            throw scanner.newError("invalid metric name ", token, ErrorHints.PLAIN_NAMES);
+            throw scanner.newError(Reason.of("invalid metric name "), token, ErrorHints.PLAIN_NAMES);
         }
         lastMetricName = name;
         return name;
@@ -95,7 +97,7 @@ public final class TextElementReader {
     public String toLabelName(Token token) throws MalformedPushException {
         String name = token.decodeUtf8();
         if (name == null || !rules.isValidLabelName(name)) {
-            throw scanner.newError("invalid label name ", token, ErrorHints.PLAIN_NAMES);
+            throw scanner.newError(Reason.of("invalid label name "), token, ErrorHints.PLAIN_NAMES);
         }
         return name;
     }
@@ -105,8 +107,9 @@ public final class TextElementReader {
         Token text = scanner.readEscaped('"');
         if (scanner.isAtLineEnd()) {
             throw scanner.newError(
-                    kind + " " + text.toQuotedString() + " contains unescaped new-line",
-                    "a closing quote is missing, or a line feed that should be written \\n; a backslash before the quote is written twice");
+                    Reason.of("%s %s contains unescaped new-line", Reason.ofPublic(kind), text.toQuotedString()),
+                    Reason.of(
+                            "a closing quote is missing, or a line feed that should be written \\n; a backslash before the quote is written twice"));
         }
         scanner.skipByte();
         return text;

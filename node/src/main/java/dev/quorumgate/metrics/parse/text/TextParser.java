@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.text;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.format.ParserMemory;
@@ -84,11 +85,11 @@ public final class TextParser {
         Token token = scanner.readWord();
         OptionalLong timestamp = token.toLong();
         if (timestamp.isEmpty()) {
-            throw scanner.newError("expected integer as timestamp, got ", token, ErrorHints.NO_TIMESTAMP);
+            throw scanner.newError(Reason.of("expected integer as timestamp, got "), token, ErrorHints.NO_TIMESTAMP);
         }
         Token rest = scanner.readRestOfLine();
         if (!rest.isEmpty()) {
-            throw scanner.newError("spurious string after timestamp: ", rest, ErrorHints.NO_TIMESTAMP);
+            throw scanner.newError(Reason.of("spurious string after timestamp: "), rest, ErrorHints.NO_TIMESTAMP);
         }
         return Long.toString(timestamp.getAsLong());
     }
@@ -100,7 +101,7 @@ public final class TextParser {
         boolean hasLiteralBackslashN = scanner.isOnlyLine() && scanner.hasLiteralBackslashN();
         if (hasLiteralBackslashN || scanner.isLineWholeBody()) {
             throw scanner.newError(
-                    "unexpected end of input stream",
+                    Reason.of("unexpected end of input stream"),
                     hasLiteralBackslashN ? ErrorHints.LITERAL_BACKSLASH_N : ErrorHints.COMMENT_ONLY_BODY);
         }
     }

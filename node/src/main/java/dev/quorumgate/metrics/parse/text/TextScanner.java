@@ -1,5 +1,6 @@
 package dev.quorumgate.metrics.parse.text;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.metrics.format.MalformedPushException;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.format.ParserMemory;
@@ -268,41 +269,41 @@ public final class TextScanner {
     }
 
     /** Creates a parse error at the current position. */
-    public MalformedPushException newError(String message) {
-        return newError(message, "");
+    public MalformedPushException newError(Reason message) {
+        return newError(message, Reason.NONE);
     }
 
     /** Creates a parse error at the current position, with a hint that may be empty. */
-    public MalformedPushException newError(String message, String hint) {
+    public MalformedPushException newError(Reason message, Reason hint) {
         return newErrorAt(position, message, hint);
     }
 
     /** Creates a parse error at the most recent token, which is quoted at the end of the message. */
-    public MalformedPushException newError(String message, Token offending) {
-        return newError(message, offending, "");
+    public MalformedPushException newError(Reason message, Token offending) {
+        return newError(message, offending, Reason.NONE);
     }
 
     /** Creates a parse error with a hint at the most recent token, which is quoted at the end of the message. */
-    public MalformedPushException newError(String message, Token offending, String hint) {
-        return newErrorAt(tokenStart, message + offending.toQuotedString(), hint);
+    public MalformedPushException newError(Reason message, Token offending, Reason hint) {
+        return newErrorAt(tokenStart, Reason.of("%s%s", message, offending.toQuotedString()), hint);
     }
 
     /** Creates the parse error for an invalid number, with a hint about the likely cause. */
-    MalformedPushException invalidNumberError(String message, Token offending) {
+    MalformedPushException invalidNumberError(Reason message, Token offending) {
         String text = offending.decodeUtf8();
-        String hint = text == null ? "" : ErrorHints.forInvalidNumber(text, isLineWholeBody());
+        Reason hint = text == null ? Reason.NONE : ErrorHints.forInvalidNumber(text, isLineWholeBody());
         return newError(message, offending, hasLiteralBackslashN() ? ErrorHints.LITERAL_BACKSLASH_N : hint);
     }
 
     /** Creates the parse error for a missing metric name, with a hint about the likely cause. */
-    MalformedPushException missingNameError(String message) {
-        return newError(message, ErrorHints.forMissingName(body, position, contentEnd));
+    MalformedPushException missingNameError() {
+        return newError(Reason.of("invalid metric name"), ErrorHints.forMissingName(body, position, contentEnd));
     }
 
-    private MalformedPushException newErrorAt(int offset, String message, String hint) {
+    private MalformedPushException newErrorAt(int offset, Reason message, Reason hint) {
         return new MalformedPushException(
-                "text format parsing error in line " + line + ": " + message,
-                ErrorExcerpt.format(body, end, line, Math.min(offset, end)),
+                Reason.of("text format parsing error in line %s: %s", line, message),
+                Reason.ofInput(ErrorExcerpt.format(body, end, line, Math.min(offset, end)), ""),
                 ConfusableCharacters.findHintAt(body, offset, contentEnd)
                         .orElse(isLineQuoted() ? ErrorHints.QUOTED_LINE : hint));
     }

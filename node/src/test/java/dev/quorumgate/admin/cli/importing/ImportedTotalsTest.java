@@ -91,7 +91,8 @@ class ImportedTotalsTest {
         assertThat(importBackup(target))
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
-                        rejected -> assertThat(rejected.reason()).contains("\"rows_total\" would be counted twice"));
+                        rejected ->
+                                assertThat(rejected.reason().text()).contains("\"rows_total\" would be counted twice"));
         assertThat(total(target)).isEqualTo(90);
 
         target.replica.run(new Command.Delete(KEY));

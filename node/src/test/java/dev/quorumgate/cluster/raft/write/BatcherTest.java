@@ -11,6 +11,7 @@ import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.raft.base.ProposeResult;
 import dev.quorumgate.cluster.raft.base.RaftSettings;
 import dev.quorumgate.common.concurrent.SuspendAwareInstant;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Outcome;
@@ -185,10 +186,13 @@ class BatcherTest {
         inFlight.get(0).accept();
         awaitNextBatch()
                 .accept(List.of(
-                        Outcome.ACCEPTED, Outcome.ACCEPTED, new Outcome.Rejected(Outcome.Cause.LIMIT, "no", 0)));
+                        Outcome.ACCEPTED,
+                        Outcome.ACCEPTED,
+                        new Outcome.Rejected(Outcome.Cause.LIMIT, Reason.of("no"), 0)));
 
         assertThat(first.get(60, TimeUnit.SECONDS)).isEqualTo(Outcome.ACCEPTED);
-        assertThat(second.get(60, TimeUnit.SECONDS)).isEqualTo(new Outcome.Rejected(Outcome.Cause.LIMIT, "no", 0));
+        assertThat(second.get(60, TimeUnit.SECONDS))
+                .isEqualTo(new Outcome.Rejected(Outcome.Cause.LIMIT, Reason.of("no"), 0));
     }
 
     @Test

@@ -85,7 +85,7 @@ class OtlpCostTest {
         ExportMetricsServiceRequest huge = exportWithBuckets(500_000);
 
         assertThat(read(exportWithBuckets(60_000)).refused().reasons()).isEmpty();
-        assertThat(read(huge).refused().formatMessage()).contains("use fewer buckets");
+        assertThat(read(huge).refused().toReason().text()).contains("use fewer buckets");
         assertThat(ThreadCost.of(() -> read(huge)).allocatedBytes()).isLessThan(48L * huge.getSerializedSize());
     }
 

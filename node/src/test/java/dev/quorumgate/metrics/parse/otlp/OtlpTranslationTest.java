@@ -176,7 +176,7 @@ class OtlpTranslationTest {
         assertThat(resource.families())
                 .extracting(family -> family.metadata().name())
                 .containsExactly("good");
-        assertThat(resource.refused().formatMessage())
+        assertThat(resource.refused().toReason().text())
                 .startsWith("1 point was not stored: the metric \"")
                 .contains(reason);
     }
@@ -233,7 +233,7 @@ class OtlpTranslationTest {
                 read(request(resource("service.name=" + "s".repeat(10_000), gauge("g", 1))));
 
         assertThat(longNamedResource.job()).hasSize(500);
-        assertThat(longNamedResource.refused().formatMessage())
+        assertThat(longNamedResource.refused().toReason().text())
                 .contains("a service whose name has more than 500 characters");
         assertThat(read(gauge("g", 1).setDescription("d".repeat(10_000)))
                         .families()

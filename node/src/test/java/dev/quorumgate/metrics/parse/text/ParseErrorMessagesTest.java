@@ -45,7 +45,7 @@ class ParseErrorMessagesTest {
 
     static Stream<Arguments> commonErrors() {
         return Stream.of(
-                arguments("curl -d @file, comments first", "# TYPE m gaugem 1", ErrorHints.COMMENT_ONLY_BODY),
+                arguments("curl -d @file, comments first", "# TYPE m gaugem 1", ErrorHints.COMMENT_ONLY_BODY.text()),
                 arguments("curl -d @file", "backup_ok 1backup_seconds 12", "--data-binary keeps them"),
                 arguments("echo with \\n", "a 1\\nb 2\n", "the two characters \\n where a line should end; printf"),
                 arguments("echo -e in sh", "-e m 1\n", "use printf 'NAME VALUE\\n'"),
@@ -62,7 +62,7 @@ class ParseErrorMessagesTest {
                 arguments("a typographic minus", "m \u22121\n", "write a plain minus sign instead"),
                 arguments("single quotes in the shell", "m $VALUE\n", "does not expand variables inside single quotes"),
                 arguments("an empty variable", "m \n", "was a shell variable empty?"),
-                arguments("quotes that the shell took", "m{a=b} 1\n", ErrorHints.LABEL_VALUE),
+                arguments("quotes that the shell took", "m{a=b} 1\n", ErrorHints.LABEL_VALUE.text()),
                 arguments("a comma", "m 1,5\n", "the decimal separator is a point"),
                 arguments("a comma before an exponent", "m 0,000000e+00\n", "the decimal separator is a point"),
                 arguments(
@@ -80,9 +80,9 @@ class ParseErrorMessagesTest {
                 arguments("lakhs", "m 4,12,870\n", "write 412870"),
                 arguments("a unit", "m 5ms\n", "without a unit"),
                 arguments("a quoted number", "m \"1\"\n", "numbers must not be quoted"),
-                arguments("a dash in a name", "m-n 1\n", ErrorHints.PLAIN_NAMES),
-                arguments("a name of UTF-8", "{\"m.n\"} 1\n", ErrorHints.PLAIN_NAMES),
-                arguments("a comment behind a value", "m 1 # c\n", ErrorHints.NO_TIMESTAMP),
+                arguments("a dash in a name", "m-n 1\n", ErrorHints.PLAIN_NAMES.text()),
+                arguments("a name of UTF-8", "{\"m.n\"} 1\n", ErrorHints.PLAIN_NAMES.text()),
+                arguments("a comment behind a value", "m 1 # c\n", ErrorHints.NO_TIMESTAMP.text()),
                 arguments("gzip", "\u001f\u008b\b\0\n", "Content-Encoding: gzip"),
                 arguments("the name of a file", "@metrics.txt\n", "--data-binary @FILE"),
                 arguments("JSON", "[]\n", "a line is NAME VALUE"),

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.groups;
 
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.policy.CheckKey;
@@ -23,9 +23,10 @@ import java.util.stream.Collectors;
  * @param pingSettings the settings sent with the check's pings, or else the job-wide settings
  * @param groups the check's groups, ordered by their latest report, oldest first
  */
-record Check(CheckKey key, JobPolicy policy, Optional<Job.DeclaredSettings> pingSettings, List<GroupRuns> groups) {
+public record Check(
+        CheckKey key, JobPolicy policy, Optional<Job.DeclaredSettings> pingSettings, List<GroupRuns> groups) {
     /** Creates a check by merging its groups' ping settings over the job-wide settings stored by log format 8. */
-    static Check of(
+    public static Check of(
             CheckKey key,
             List<GroupRuns> groups,
             Optional<Job.DeclaredSettings> jobSettings,
@@ -61,7 +62,7 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.DeclaredSettings> ping
     }
 
     /** Returns the groups that have ping settings, ordered by when they last sent them, oldest first. */
-    static List<GroupRuns> groupsWithPingSettings(List<GroupRuns> groups) {
+    public static List<GroupRuns> groupsWithPingSettings(List<GroupRuns> groups) {
         List<GroupRuns> withSettings = new ArrayList<>();
         for (GroupRuns runs : groups) {
             if (runs.group().runs().pingSettings().isPresent()) {
@@ -74,42 +75,43 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.DeclaredSettings> ping
         return withSettings;
     }
 
-    GroupRuns latestGroup() {
+    public GroupRuns latestGroup() {
         return groups.get(groups.size() - 1);
     }
 
     /**
      * Returns whether automatic grouping has merged several groups with generated names, such as pods, into this check.
      */
-    boolean hasAutoMergedGroups() {
+    public boolean hasAutoMergedGroups() {
         return groups.size() > 1 && policy.usesAutomaticGrouping();
     }
 
-    Map<GroupingKey, Long> firstRunNanosByGroup() {
+    public Map<GroupingKey, Long> firstRunNanosByGroup() {
         return groups.stream()
                 .collect(Collectors.toMap(GroupRuns::key, runs -> GroupRuns.firstRunNanos(runs.group()), Math::max));
     }
 
     /** Returns whether the check only stands for a schedule that matches no group. */
-    boolean isPlaceholder() {
+    public boolean isPlaceholder() {
         return latestGroup().presence() == GroupRuns.Presence.AWAITED;
     }
 
     /** Returns whether a group is a manual run of this check's CronJob; see {@link StrayGroups}. */
-    boolean isManualRun(GroupRuns group) {
+    public boolean isManualRun(GroupRuns group) {
         return group.groupPolicy().shape() == StrayGroups.Shape.OTHER
                 && group.groupPolicy().jobPolicy().usesAutomaticGrouping()
                 && policy.usesAutomaticGrouping()
-                && group.groupPolicy().checkKeyHashOf(group.key()) != key.labels().hash64()
+                && group.groupPolicy().checkKeyHashOf(group.key())
+                        != key.labels().hash64()
                 && groups.stream().anyMatch(each -> each.groupPolicy().shape() == StrayGroups.Shape.CRON_JOB_POD);
     }
 
-    boolean hasGroupWith(GroupRuns.Presence presence) {
+    public boolean hasGroupWith(GroupRuns.Presence presence) {
         return groups.stream().anyMatch(runs -> runs.presence() == presence);
     }
 
     /** Returns whether the check has a group that was not deleted, or whose schedule outlasts its deletion. */
-    boolean exists() {
+    public boolean exists() {
         return groups.stream().anyMatch(runs -> !runs.isDeleted() || isExpectedAfterDeletion(runs.group()));
     }
 
@@ -122,7 +124,7 @@ record Check(CheckKey key, JobPolicy policy, Optional<Job.DeclaredSettings> ping
     }
 
     /** Returns the check key's labels that contain no wildcard, which are used to route alerts. */
-    List<Label> stableLabels() {
+    public List<Label> stableLabels() {
         List<Label> labels = new ArrayList<>(key.labels().labels());
         labels.retainAll(latestGroup().key().labels());
         return labels;

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.groups;
 
 import com.google.common.collect.Comparators;
 import dev.quorumgate.common.text.Quantities;
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A check's runs that have started but not ended. Each is active until its time limit, and then a failure. */
-final class StartedRuns {
+public final class StartedRuns {
     private final Check check;
     private final JobSnapshot job;
     private final EvaluationClock clock;
@@ -32,7 +32,7 @@ final class StartedRuns {
     private @Nullable Instant runningSince;
     private @Nullable Instant firstStart;
 
-    StartedRuns(Check check, JobSnapshot job, EvaluationClock clock, Supplier<Duration> defaultLimit) {
+    public StartedRuns(Check check, JobSnapshot job, EvaluationClock clock, Supplier<Duration> defaultLimit) {
         this.check = check;
         this.job = job;
         this.clock = clock;
@@ -40,7 +40,7 @@ final class StartedRuns {
     }
 
     /** Adds a group's start pings, and returns a failure for each run that has exceeded its time limit. */
-    List<RunResult> addStarts(GroupRuns group) {
+    public List<RunResult> addStarts(GroupRuns group) {
         List<RunResult> failures = new ArrayList<>();
         PingHistory pings = group.pings();
         for (PingHistory.Start start : pings.openStarts()) {
@@ -62,7 +62,7 @@ final class StartedRuns {
     }
 
     /** Adds a group's OTLP processes, which are active until they stop exporting. */
-    void addProcesses(GroupRuns group) {
+    public void addProcesses(GroupRuns group) {
         for (Run run : group.group().runs().processes().runs()) {
             if (run.startNanos() != 0) {
                 activeRuns.add(Deadline.ActiveRun.ofProcess(run));
@@ -71,7 +71,7 @@ final class StartedRuns {
     }
 
     /** Returns a failure for each of a group's OTLP processes that hangs. In a job that sends pings, only they are runs. */
-    List<RunResult> findHungProcesses(GroupRuns group) {
+    public List<RunResult> findHungProcesses(GroupRuns group) {
         List<RunResult> failures = new ArrayList<>();
         for (Run run : job.runCounters().hasPinged()
                 ? List.<Run>of()
@@ -125,7 +125,7 @@ final class StartedRuns {
     }
 
     /** Returns the time limit of a check that has none configured. */
-    static Duration learnLimit(Check check, JobSnapshot job) {
+    public static Duration learnLimit(Check check, JobSnapshot job) {
         List<PingHistory> pings = check.groups().stream().map(GroupRuns::pings).toList();
         Optional<Duration> longest = PingHistory.findLongestRecentSuccess(pings.stream());
         if (longest.isEmpty()
@@ -142,16 +142,16 @@ final class StartedRuns {
         return Comparators.max(counters.learnLimit(Optional.empty()), JobRunCounters.FIRST_RUN_LIMIT);
     }
 
-    List<Deadline.ActiveRun> activeRuns() {
+    public List<Deadline.ActiveRun> activeRuns() {
         return activeRuns;
     }
 
     /** Returns the oldest start ping of an active run. */
-    Optional<Instant> runningSince() {
+    public Optional<Instant> runningSince() {
         return Optional.ofNullable(runningSince);
     }
 
-    Optional<Instant> firstStart() {
+    public Optional<Instant> firstStart() {
         return Optional.ofNullable(firstStart);
     }
 

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.groups;
 
 import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
@@ -26,12 +26,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param lastActivityNanos the time of the group's last run, start ping or rejected push
  */
-record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long lastActivityNanos) {
-    static final Comparator<GroupRuns> OLDEST_FIRST = (left, right) -> left.lastActivityNanos != right.lastActivityNanos
-            ? Long.compare(left.lastActivityNanos, right.lastActivityNanos)
-            : left.key().compareTo(right.key());
+public record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long lastActivityNanos) {
+    public static final Comparator<GroupRuns> OLDEST_FIRST =
+            (left, right) -> left.lastActivityNanos != right.lastActivityNanos
+                    ? Long.compare(left.lastActivityNanos, right.lastActivityNanos)
+                    : left.key().compareTo(right.key());
 
-    enum Presence {
+    public enum Presence {
         STORED,
         EXPIRED,
         DELETED,
@@ -43,7 +44,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
         AWAITED
     }
 
-    GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy) {
+    public GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy) {
         this(group, presence, groupPolicy, lastActivityNanosOf(group));
     }
 
@@ -60,7 +61,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
                 && (!policy.usesLearnedInterval() || findScheduleError(group).isEmpty());
     }
 
-    static Optional<RunHistory.RecordedWarning> findScheduleError(Group group) {
+    public static Optional<RunHistory.RecordedWarning> findScheduleError(Group group) {
         return group.runs().warnings().stream()
                 .filter(each -> each.warning().kind() == Warning.Kind.SCHEDULE && !group.isDeletedBySelector())
                 .findAny();
@@ -74,7 +75,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
      * Returns when a group's first run ended, 1 if it ended at an unknown time before log format 9, or 0 if the group
      * has never run.
      */
-    static long firstRunNanos(Group group) {
+    public static long firstRunNanos(Group group) {
         List<Run> pings = group.runs().pings().finishedRuns();
         long first = group.runIntervals().isEmpty()
                 ? group.lastRunNanos()
@@ -88,21 +89,21 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
         return isUnknown ? Math.min(first, 1) : first;
     }
 
-    GroupingKey key() {
+    public GroupingKey key() {
         return group.key();
     }
 
-    boolean isDeleted() {
+    public boolean isDeleted() {
         return presence == Presence.DELETED || presence == Presence.TRASHED;
     }
 
     /** Returns whether the group's failures and unfinished runs count. */
-    boolean retainsFailures() {
+    public boolean retainsFailures() {
         return presence == Presence.DELETED ? group.retainsFailures() : presence != Presence.TRASHED;
     }
 
     /** Returns whether a push at the given time may be part of one of the group's runs that has not reported its end. */
-    boolean isInUnfinishedRun(long timeNanos) {
+    public boolean isInUnfinishedRun(long timeNanos) {
         return pings().openStarts().stream()
                 .anyMatch(start -> start.timeNanos() <= timeNanos
                         && !pings().hasArrivedAfterEnd(start)
@@ -123,12 +124,12 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
                         pushes.isEmpty() ? 0 : pushes.get(pushes.size() - 1).timeNanos()));
     }
 
-    PingHistory pings() {
+    public PingHistory pings() {
         return group.runs().pings();
     }
 
     /** Returns the time of the last success recorded in this group, or 0 if there is none. */
-    long lastSuccessNanos() {
+    public long lastSuccessNanos() {
         if (groupPolicy.lastSuccessSeconds().isPresent()) {
             return TimeUnit.SECONDS.toNanos(groupPolicy.lastSuccessSeconds().get());
         }
@@ -157,7 +158,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
     /**
      * Returns the time before which runs have been evicted from the group's history, or 0 if the history is complete.
      */
-    long evictedBeforeNanos() {
+    public long evictedBeforeNanos() {
         return Stream.of(
                         pings().finishedRuns(),
                         group.runs().pushes(),
@@ -174,7 +175,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
      * Returns the results of the group's finished runs. An OTLP process whose counters are still too low has no result
      * until it stops exporting.
      */
-    List<RunResult> collectResults(EvaluationClock clock) {
+    public List<RunResult> collectResults(EvaluationClock clock) {
         List<RunResult> results = new ArrayList<>();
         if (presence == Presence.AWAITED) {
             return results;
@@ -264,7 +265,7 @@ record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy, long l
         return createResult(source, start, timeNanos, "", failure);
     }
 
-    RunResult createResult(
+    public RunResult createResult(
             RunResult.Source source, long startNanos, long timeNanos, String host, @Nullable FailureCause failure) {
         return new RunResult(source, key(), startNanos, timeNanos, host, failure, failure == null || retainsFailures());
     }

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.groups;
 
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.policy.CheckKey;
@@ -20,14 +20,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+
 /**
  * Creates a placeholder check for each schedule that names a job but matches no group. The placeholder keeps the last run
  * time of deleted groups.
  *
  * @param trashed returns the job's groups that are only in the trash
  */
-record PlaceholderChecks(JobSnapshot job, JobGroups groups, Supplier<List<GroupRuns>> trashed) {
-    List<Check> create() {
+public record PlaceholderChecks(JobSnapshot job, JobGroups groups, Supplier<List<GroupRuns>> trashed) {
+    public List<Check> create() {
         List<Rules.Expectation> expectingRules = job.rules().findExpectations(job.name());
         Optional<Job.DeclaredSettings> pingSettings =
                 job.jobWideSettings().filter(settings -> settings.settings().expectsRuns());

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.groups;
 
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastSuccessSeconds the {@code last_success} gauge's value in Unix seconds, 0 if the gauge is missing, or empty
  *     if none is required
  */
-record GroupPolicy(
+public record GroupPolicy(
         JobPolicy jobPolicy,
         JobSettings pingSettings,
         long checkKeyHash,
@@ -41,24 +41,24 @@ record GroupPolicy(
         List<FailureCondition> conditions,
         @Nullable FailureCause conditionFailure,
         Optional<Long> lastSuccessSeconds) {
-    private static final GroupPolicy DEFAULT =
-            new GroupPolicy(JobPolicy.NONE, JobSettings.NONE, 0, StrayGroups.Shape.OTHER, true, List.of(), null, Optional.empty());
+    private static final GroupPolicy DEFAULT = new GroupPolicy(
+            JobPolicy.NONE, JobSettings.NONE, 0, StrayGroups.Shape.OTHER, true, List.of(), null, Optional.empty());
 
     /** Returns the policies of the groups in a tree leaf, in leaf order. */
-    static List<GroupPolicy> of(Leaf<GroupingKey, Group> leaf, JobPolicyFactory factory) {
+    public static List<GroupPolicy> of(Leaf<GroupingKey, Group> leaf, JobPolicyFactory factory) {
         return leaf.mapValues(GroupPolicy.class, factory.fingerprint(), group -> of(group, factory));
     }
 
-    long checkKeyHashOf(GroupingKey key) {
+    public long checkKeyHashOf(GroupingKey key) {
         return checkKeyHash == 0 ? key.hash64() : checkKeyHash;
     }
 
     /** Returns whether no rule or ping has a setting for the group, and it has only ever pushed successfully. */
-    boolean isDefault() {
+    public boolean isDefault() {
         return Objects.equals(this, DEFAULT);
     }
 
-    static GroupPolicy of(Group group, JobPolicyFactory factory) {
+    public static GroupPolicy of(Group group, JobPolicyFactory factory) {
         GroupingKey key = group.key();
         JobPolicy jobPolicy = factory.policyOf(group);
         GroupingKey checkKey = CheckKey.of(key, jobPolicy).labels();

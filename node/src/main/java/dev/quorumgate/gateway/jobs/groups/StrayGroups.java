@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.groups;
 
 import dev.quorumgate.gateway.checks.KeyPatterns;
 import dev.quorumgate.gateway.checks.ResultWords;
@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+
 /**
  * Finds the groups whose own key would make a check that never runs again, and the existing check that each belongs to:
  *
@@ -31,7 +32,7 @@ import java.util.stream.Stream;
  *
  * @param ownCheck returns a group's check regardless of this class
  */
-record StrayGroups(Supplier<Stream<GroupRuns>> groups, Function<GroupRuns, CheckKey> ownCheck) {
+public record StrayGroups(Supplier<Stream<GroupRuns>> groups, Function<GroupRuns, CheckKey> ownCheck) {
     /** The number of checks in one place up to which their names are compared with that of each manual run. */
     private static final int COMPARED_MAX = 100;
 
@@ -70,7 +71,7 @@ record StrayGroups(Supplier<Stream<GroupRuns>> groups, Function<GroupRuns, Check
     private record CronJob(CheckKey check, String name, String index) {}
 
     /** Returns false if no group of a job with these policies can be a stray. */
-    static boolean mayExist(List<GroupPolicy> policies) {
+    public static boolean mayExist(List<GroupPolicy> policies) {
         Set<Shape> shapes = EnumSet.noneOf(Shape.class);
         policies.forEach(policy -> shapes.add(policy.shape()));
         return shapes.size() > 1;
@@ -83,7 +84,7 @@ record StrayGroups(Supplier<Stream<GroupRuns>> groups, Function<GroupRuns, Check
     }
 
     /** Returns the check of each stray group. */
-    Map<GroupingKey, CheckKey> findChecks() {
+    public Map<GroupingKey, CheckKey> findChecks() {
         Map<Place, List<CronJob>> cronJobs = new HashMap<>();
         Map<GroupingKey, List<GroupingKey>> failuresBySuccess = new HashMap<>();
         Set<Long> seen = new HashSet<>();
@@ -113,16 +114,18 @@ record StrayGroups(Supplier<Stream<GroupRuns>> groups, Function<GroupRuns, Check
     private static Stream<GroupingKey> successKeysOf(GroupingKey failure) {
         return failure.labels().stream()
                 .filter(StrayGroups::mayBeResult)
-                .flatMap(result -> SUCCESS_SUFFIXES.stream().map(suffix -> GroupingKey.of(failure.labels().stream()
-                        .map(label -> label.equals(result) ? new Label(label.name(), suffix) : label)
-                        .toList())));
+                .flatMap(result -> SUCCESS_SUFFIXES.stream()
+                        .map(suffix -> GroupingKey.of(failure.labels().stream()
+                                .map(label -> label.equals(result) ? new Label(label.name(), suffix) : label)
+                                .toList())));
     }
 
     private void addCronJob(GroupRuns pod, Map<Place, List<CronJob>> cronJobs) {
         CheckKey check = ownCheck.apply(pod);
         for (Label label : isGroupedAutomatically(pod) ? pod.key().labels() : List.<Label>of()) {
             if (KeyPatterns.isCronJobPod(label)) {
-                String[] parts = check.labels().asMap().getOrDefault(label.name(), "").split("-\\*(?=(-\\d+)?$)", -1);
+                String[] parts =
+                        check.labels().asMap().getOrDefault(label.name(), "").split("-\\*(?=(-\\d+)?$)", -1);
                 cronJobs.computeIfAbsent(Place.of(label.name(), check), any -> new ArrayList<>())
                         .add(new CronJob(check, parts[0], parts[parts.length - 1]));
             }
@@ -138,15 +141,15 @@ record StrayGroups(Supplier<Stream<GroupRuns>> groups, Function<GroupRuns, Check
 
     private boolean isGroupedAutomatically(GroupRuns group) {
         return group.groupPolicy().jobPolicy().usesAutomaticGrouping()
-                && ownCheck.apply(group).labels().hash64() == group.groupPolicy().checkKeyHashOf(group.key());
+                && ownCheck.apply(group).labels().hash64()
+                        == group.groupPolicy().checkKeyHashOf(group.key());
     }
 
     /** Returns the only CronJob in the pod's place, or else the one whose name is part of the pod's name. */
     private Optional<CheckKey> findCronJob(GroupRuns pod, Map<Place, List<CronJob>> cronJobs) {
         for (Label label : pod.key().labels()) {
             Optional<String> job = KeyPatterns.findJobOfPod(label);
-            List<CronJob> candidates =
-                    job.isEmpty() ? null : cronJobs.get(Place.of(label.name(), ownCheck.apply(pod)));
+            List<CronJob> candidates = job.isEmpty() ? null : cronJobs.get(Place.of(label.name(), ownCheck.apply(pod)));
             if (candidates != null && candidates.size() <= COMPARED_MAX) {
                 boolean isOnlyName =
                         candidates.stream().map(CronJob::name).distinct().count() == 1;

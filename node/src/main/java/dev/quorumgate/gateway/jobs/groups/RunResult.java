@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.groups;
 
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.policy.JobPolicy;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param failure why the run failed, or null if it succeeded
  * @param affectsState false for a result that appears only in the timeline, for example because its rule has changed
  */
-record RunResult(
+public record RunResult(
         Source source,
         GroupingKey key,
         long startNanos,
@@ -27,7 +27,7 @@ record RunResult(
         String host,
         @Nullable FailureCause failure,
         boolean affectsState) {
-    static final Comparator<RunResult> OLDEST_FIRST = Comparator.comparingLong(RunResult::timeNanos);
+    public static final Comparator<RunResult> OLDEST_FIRST = Comparator.comparingLong(RunResult::timeNanos);
 
     /** Pods that start within this time count as parallel, because Kubernetes waits longer before a retry. */
     private static final long BACKOFF_NANOS = Duration.ofSeconds(5).toNanos();
@@ -36,7 +36,7 @@ record RunResult(
      * The kind of event that produced a result. A success clears only failures from the same source, so a successful
      * ping does not hide a rejected push.
      */
-    enum Source {
+    public enum Source {
         REFUSAL,
         LAST_SUCCESS,
         CONDITION,
@@ -44,26 +44,26 @@ record RunResult(
         PING;
 
         /** Returns whether each failure from this source is a separate run that counts toward {@code fail_after}. */
-        boolean countsAsRun() {
+        public boolean countsAsRun() {
             return this != REFUSAL && this != LAST_SUCCESS;
         }
     }
 
-    boolean isFailure() {
+    public boolean isFailure() {
         return failure != null;
     }
 
-    RunResult redact(Redactor redactor) {
+    public RunResult redact(Redactor redactor) {
         return failure == null
                 ? this
                 : new RunResult(source, key, startNanos, timeNanos, host, failure.redact(redactor), affectsState);
     }
 
-    RunResult withoutEffect() {
+    public RunResult withoutEffect() {
         return new RunResult(source, key, startNanos, timeNanos, host, failure, /* affectsState= */ false);
     }
 
-    long startOrEndNanos() {
+    public long startOrEndNanos() {
         return startNanos == 0 ? timeNanos : startNanos;
     }
 
@@ -71,7 +71,7 @@ record RunResult(
      * Merges overlapping results from one source into one result per run, which is a failure if any merged result
      * failed. Input and output are ordered oldest first.
      */
-    static List<RunResult> mergeOverlapping(List<RunResult> results, JobPolicy policy) {
+    public static List<RunResult> mergeOverlapping(List<RunResult> results, JobPolicy policy) {
         List<RunResult> runs = new ArrayList<>();
         long firstEnd = 0;
         for (RunResult result : results) {
@@ -104,7 +104,7 @@ record RunResult(
         return mayBeParallel ? BACKOFF_NANOS : 0;
     }
 
-    boolean isUnfinished() {
+    public boolean isUnfinished() {
         return failure != null && failure.cause() == FailureCause.Cause.UNFINISHED;
     }
 

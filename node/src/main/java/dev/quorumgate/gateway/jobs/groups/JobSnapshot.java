@@ -1,6 +1,5 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.groups;
 
-import java.time.Duration;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.policy.CheckKey;
 import dev.quorumgate.gateway.jobs.policy.JobPolicyFactory;
@@ -11,6 +10,7 @@ import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.PushHistory;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * @param learnedDueTime when the next run is due according to the learned schedule
  * @param redactor decides what the client sees of failures
  */
-record JobSnapshot(
+public record JobSnapshot(
         String name,
         boolean hasSeveralChecks,
         int storedGroups,
@@ -36,12 +36,12 @@ record JobSnapshot(
     /** While a job's interval is unknown, reports within this duration count as one run. */
     private static final Duration DEFAULT_RUN_WINDOW = Duration.ofHours(1);
 
-    Rules rules() {
+    public Rules rules() {
         return policies.rules();
     }
 
     /** Returns the {@linkplain CheckRuns#runWindowNanos run window} of the checks without a declared schedule. */
-    long learnedRunWindowNanos() {
+    public long learnedRunWindowNanos() {
         return learnedSchedule
                 .get()
                 .map(learned -> learned.interval().dividedBy(2))
@@ -50,23 +50,23 @@ record JobSnapshot(
     }
 
     /** Returns the job-wide ping settings stored by log format 8, if any. */
-    Optional<Job.DeclaredSettings> jobWideSettings() {
+    public Optional<Job.DeclaredSettings> jobWideSettings() {
         return runCounters
                 .jobWideSettings()
                 .map(settings -> new Job.DeclaredSettings(
                         settings.settings(), settings.key(), settings.source(), settings.sinceNanos()));
     }
 
-    Check toCheck(CheckKey key, List<GroupRuns> groups) {
+    public Check toCheck(CheckKey key, List<GroupRuns> groups) {
         return Check.of(key, groups, jobWideSettings(), policies);
     }
 
-    JobSnapshot withSeveralChecks(boolean hasSeveral) {
+    public JobSnapshot withSeveralChecks(boolean hasSeveral) {
         return with(hasSeveral, learnedSchedule);
     }
 
     /** Returns a copy that reports when a check's evaluation depends on more than {@link #fingerprintForChecks}. */
-    JobSnapshot watchHistory(Runnable onUse) {
+    public JobSnapshot watchHistory(Runnable onUse) {
         return with(hasSeveralChecks, () -> {
             onUse.run();
             return learnedSchedule.get();
@@ -79,7 +79,7 @@ record JobSnapshot(
     }
 
     /** Returns a hash of the job's data that affects each of several checks. Unlike the history, it rarely changes. */
-    long fingerprintForChecks() {
+    public long fingerprintForChecks() {
         long hash = Hash64.mix(policies.fingerprint(), runCounters.hasPinged() ? 1 : 0);
         hash = Hash64.mix(hash, StartedRuns.limitForNewCheck(runCounters).toSeconds());
         return Hash64.mix(
@@ -91,7 +91,7 @@ record JobSnapshot(
     }
 
     /** Returns a hash of everything that affects the job's status, except its groups and the trash. */
-    long fingerprint() {
+    public long fingerprint() {
         long hash = Hash64.mix(fingerprintForChecks(), runCounters.longestSeconds());
         hash = Hash64.mix(hash, learnedDueTime.map(DueTime::overdue).orElse(0L));
         return history.isEmpty()

@@ -1,7 +1,5 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.groups;
 
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import dev.quorumgate.gateway.jobs.policy.CheckKey;
 import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -13,13 +11,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns a job's groups to checks according to {@code run_labels}. The run labels sent with one group's ping also
  * apply to the groups that differ from it only in those labels. {@link StrayGroups} then join the checks of others.
  */
-final class CheckKeyResolver {
+public final class CheckKeyResolver {
     /**
      * The maximum number of distinct {@code run_labels} lists applied across groups, because each list costs time per
      * group. Further lists apply only to the groups that sent them.
@@ -45,7 +45,8 @@ final class CheckKeyResolver {
     CheckKeyResolver(List<GroupPolicy> policies, Supplier<Stream<GroupRuns>> groups) {
         List<GroupRuns> withRunLabels = isNeeded(policies)
                 ? groups.get()
-                        .filter(group -> group.groupPolicy().pingSettings().runLabels().isPresent())
+                        .filter(group ->
+                                group.groupPolicy().pingSettings().runLabels().isPresent())
                         .toList()
                 : List.of();
         this.listCount = withRunLabels.stream()
@@ -83,7 +84,7 @@ final class CheckKeyResolver {
      * or no label is ignored at all.
      */
     @SuppressWarnings("ReferenceEquality") // adjacent groups share their policy
-    static boolean isNeeded(List<GroupPolicy> policies) {
+    public static boolean isNeeded(List<GroupPolicy> policies) {
         boolean listsDiffer = false;
         boolean ignoresLabels = false;
         GroupPolicy previous = null;
@@ -137,7 +138,7 @@ final class CheckKeyResolver {
      * Returns the key of the check that a group belongs to. If several {@code run_labels} lists cover the group, the
      * latest wins, so completing a list merges the checks that the incomplete list created.
      */
-    CheckKey resolve(GroupingKey key, GroupPolicy groupPolicy) {
+    public CheckKey resolve(GroupingKey key, GroupPolicy groupPolicy) {
         JobPolicy policy = groupPolicy.jobPolicy();
         CheckKey joined = findStray(key);
         if (joined != null) {

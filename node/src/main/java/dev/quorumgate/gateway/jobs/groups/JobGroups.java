@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.jobs;
+package dev.quorumgate.gateway.jobs.groups;
 
 import dev.quorumgate.gateway.jobs.cache.HashIndex;
 import dev.quorumgate.gateway.jobs.policy.CheckKey;
@@ -18,12 +18,12 @@ import java.util.stream.Stream;
  * All groups of a job, divided into numbered checks. A job may have 100,000 groups, so no object is created for a check
  * until it is requested.
  */
-final class JobGroups {
+public final class JobGroups {
     /** The number of a check's latest failure-free groups that are evaluated. Older ones affect no state. */
-    static final int LATEST_MAX = 100;
+    public static final int LATEST_MAX = 100;
 
     /** Receives the groups of a job. */
-    interface Visitor {
+    public interface Visitor {
         void visit(Group group, GroupRuns.Presence presence, GroupPolicy groupPolicy);
     }
 
@@ -42,7 +42,7 @@ final class JobGroups {
     private final long[] fingerprints;
     private int storedCount;
 
-    JobGroups(Consumer<Visitor> source) {
+    public JobGroups(Consumer<Visitor> source) {
         source.accept((group, presence, groupPolicy) -> {
             groups.add(group);
             presences.add(presence);
@@ -69,38 +69,38 @@ final class JobGroups {
      * Returns a number that changes whenever the group is replaced. It is much faster than a hash of the content, but
      * differs between nodes.
      */
-    static long fingerprintOf(Group group, GroupRuns.Presence presence) {
+    public static long fingerprintOf(Group group, GroupRuns.Presence presence) {
         // Each request creates its own placeholder for a rejected push.
         long version = presence == GroupRuns.Presence.NEVER_STORED ? group.hash() : System.identityHashCode(group);
         return Hash64.mix(Hash64.mix(Hash64.mix(0, version), group.createdSequence()), group.pushSequence());
     }
 
-    int storedCount() {
+    public int storedCount() {
         return storedCount;
     }
 
-    int checkCount() {
+    public int checkCount() {
         return checkKeyHashes.size();
     }
 
-    HashIndex checkKeyHashes() {
+    public HashIndex checkKeyHashes() {
         return checkKeyHashes;
     }
 
-    CheckKeyResolver resolver() {
+    public CheckKeyResolver resolver() {
         return resolver;
     }
 
-    CheckKey keyOf(int check) {
+    public CheckKey keyOf(int check) {
         return resolver.resolve(groups.get(lastGroups[check]).key(), policies.get(lastGroups[check]));
     }
 
     /** Returns a number that changes whenever one of the check's groups is added, replaced or removed. */
-    long fingerprintOf(int check) {
+    public long fingerprintOf(int check) {
         return fingerprints[check];
     }
 
-    Stream<GroupRuns> stream() {
+    public Stream<GroupRuns> stream() {
         return IntStream.range(0, groups.size()).mapToObj(this::runsAt);
     }
 
@@ -109,12 +109,12 @@ final class JobGroups {
     }
 
     /** Returns the numbers of the checks of the matching groups, possibly repeated. */
-    IntStream findChecks(Predicate<GroupRuns> filter) {
+    public IntStream findChecks(Predicate<GroupRuns> filter) {
         return stream().filter(filter).mapToInt(this::checkOf);
     }
 
     /** Returns a check without its old failure-free groups, unless their presence is {@code unsampled}. */
-    Check toCheck(int number, JobSnapshot job, Set<GroupRuns.Presence> unsampled) {
+    public Check toCheck(int number, JobSnapshot job, Set<GroupRuns.Presence> unsampled) {
         List<GroupRuns> members = new ArrayList<>(1);
         for (int i = lastGroups[number]; i >= 0; i = previousGroups[i]) {
             members.add(runsAt(i));
