@@ -58,7 +58,7 @@ public record Reason(String stored) {
     /**
      * A piece of a reason's text.
      *
-     * @param subject what the audience must be allowed to read, if it needs one. It is empty if it was cut off
+     * @param subject the group, rule or label that the part is about; empty if it needs none, or was cut off
      * @param substitute what others read instead
      */
     public record Part(Audience audience, String subject, String text, String substitute) {}

@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 final class AlertProblems {
     static final int MAX = 100;
 
+    private static final long DAY_NANOS = TimeUnit.DAYS.toNanos(1);
+
     enum Kind {
         FAILURE,
         FLAPPING,
@@ -27,7 +29,7 @@ final class AlertProblems {
      *
      * @param checks the checks that share the alert
      * @param subject the one of them that the alert describes
-     * @param beganNanos when the problem began, or 0 if that is unknown
+     * @param beganNanos when the problem began, but no earlier than the day of its last failure
      * @param isInfo true if the problem notifies nobody by default. It then takes no other problem's place
      */
     record Problem(Kind kind, List<CheckSummary> checks, CheckSummary subject, long beganNanos, boolean isInfo) {}
@@ -51,8 +53,11 @@ final class AlertProblems {
         for (CheckSummary check : evaluation.troubled()) {
             if (check.isFailing() || check.trouble().isFlapping()) {
                 Kind kind = check.isFailing() ? Kind.FAILURE : Kind.FLAPPING;
-                first.offer(
-                        new Problem(kind, List.of(check), check, check.trouble().failingSinceNanos(), false));
+                // A check that keeps failing comes before one that failed days ago, but keeps its place all day.
+                long lastNanos = Math.max(
+                        check.trouble().failedAtNanos(), check.trouble().lastFailureNanos());
+                long sinceNanos = Math.max(check.trouble().failingSinceNanos(), lastNanos - lastNanos % DAY_NANOS);
+                first.offer(new Problem(kind, List.of(check), check, sinceNanos, false));
             }
         }
     }

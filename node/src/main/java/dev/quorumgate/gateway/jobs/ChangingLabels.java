@@ -32,6 +32,8 @@ final class ChangingLabels {
     private static final Pattern RUN_LABEL =
             Pattern.compile("id|uuid|attempt|try|retry|(run|build|exec|execution|invocation|workflow)(_?(id|name))?");
 
+    private static final Pattern STATE_LABEL = Pattern.compile("(\\w+_)?(state|status|phase|result|outcome|event)");
+
     /** Finds a UUID, a hash or a time with its minutes. */
     private static final Pattern RUN_ID =
             Pattern.compile("\\p{XDigit}{8}-\\p{XDigit}{4}-|\\p{XDigit}{32}|\\dT\\d\\d:?\\d\\d");
@@ -131,8 +133,10 @@ final class ChangingLabels {
                 && own.keySet().stream().allMatch(name -> {
                     List<String> values = List.of(own.getOrDefault(name, ""), others.getOrDefault(name, ""));
                     return values.get(0).equals(values.get(1))
-                            || values.stream()
-                                    .allMatch(value -> ResultWords.parse(value).isPresent())
+                            || (STATE_LABEL.matcher(name).matches()
+                                    && values.stream()
+                                            .allMatch(value ->
+                                                    ResultWords.parse(value).isPresent()))
                             || (isRerun
                                     && !OWNER_LABELS.contains(name)
                                     && (RUN_LABEL.matcher(name).matches()

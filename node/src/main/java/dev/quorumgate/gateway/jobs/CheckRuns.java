@@ -159,9 +159,10 @@ final class CheckRuns {
     List<RunResult> results() {
         if (results == null) {
             List<RunResult> allResults = new ArrayList<>();
+            boolean isFailedCronJob = !isFailureFree && check.isCronJob();
             for (GroupRuns group : check.groups()) {
                 List<RunResult> own = group.collectResults(clock);
-                if (!isFailureFree && check.isManualRun(group)) {
+                if (isFailedCronJob && check.isManualRun(group)) {
                     // It may be a dry run, so its success must not clear the failure of a scheduled run.
                     own.replaceAll(result -> result.isFailure() ? result : result.withoutEffect());
                 }

@@ -89,6 +89,9 @@ record JobDescriber(
                 worstCheck.map(new StateExplanations(evaluation)::explainState).orElse(""),
                 selected.isEmpty() ? List.of() : GroupingHints.of(runLabels, recent),
                 evaluation.listedCount(),
+                selected.isEmpty()
+                        ? List.of()
+                        : evaluation.commonLabelsOf(listedChecks().toList()),
                 selected.stream()
                         .map(check -> describeCheck(
                                 check,

@@ -140,7 +140,7 @@ public record Redactor(Permissions permissions) {
     }
 
     private String formatAdvice(String subcommand, Optional<GroupingKey> key) {
-        return "For the details, " + (permissions.hasNoLogin() ? "" : "log in as a user who may push here, or ")
+        return "For the details, " + (permissions.canLogIn() ? "log in as a user who may push here, or " : "")
                 + "run: " + formatCommand(subcommand, key)
                 + (permissions.isOpenGateway()
                         ? "\nTo show them to everybody, add this line to the rules: access: [{user: '*', may: admin}]"

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.schedule.InvalidScheduleException;
 import dev.quorumgate.metrics.format.GoQuote;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.ScheduleSpec;
@@ -85,8 +86,7 @@ public final class JobSettingsParser {
             MisspelledSettings.find(setting, parameters)
                     .ifPresent(name -> errors.add(Reason.of(
                             "write %s instead of %s",
-                            Reason.ofPublic(setting),
-                            Reason.ofPublic(Utf16.truncate(name.replaceAll("\\s", " "), 50)))));
+                            Reason.ofPublic(setting), Utf16.truncate(name.replaceAll("\\s", " "), 50))));
         }
     }
 
@@ -133,9 +133,8 @@ public final class JobSettingsParser {
         } else {
             try {
                 return Optional.of(ZonedCronParser.parse(text, zone));
-            } catch (IllegalArgumentException e) {
-                // The message quotes at most one field of the schedule, which is public once it is valid.
-                errors.add(Reason.of("schedule: %s", Reason.ofPublic(String.valueOf(e.getMessage()))));
+            } catch (InvalidScheduleException e) {
+                errors.add(Reason.of("schedule: %s", e.reason()));
             }
         }
         return Optional.empty();

@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.rules;
 import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.common.yaml.YamlMapping;
 import dev.quorumgate.gateway.checks.AlertLabels;
+import dev.quorumgate.gateway.schedule.InvalidScheduleException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.parse.otlp.OtlpNames;
@@ -84,8 +85,8 @@ final class RuleValueParser {
         try {
             return Optional.of(ZonedCronParser.parse(
                     lines.stream().map(YamlMapping.Scalar::value).collect(Collectors.joining(";")), zone));
-        } catch (IllegalArgumentException e) {
-            text.reject(String.valueOf(e.getMessage()));
+        } catch (InvalidScheduleException e) {
+            text.reject(e.reason().text());
             return Optional.empty();
         }
     }

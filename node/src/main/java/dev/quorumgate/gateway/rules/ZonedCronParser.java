@@ -1,7 +1,9 @@
 package dev.quorumgate.gateway.rules;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.schedule.Cron;
+import dev.quorumgate.gateway.schedule.InvalidScheduleException;
 import dev.quorumgate.state.rules.ScheduleSpec;
 import java.time.ZoneId;
 import java.util.ArrayList;
@@ -21,14 +23,15 @@ final class ZonedCronParser {
      * Returns the schedule, with its time zone apart from its lines.
      *
      * @param timezone the valid zone of the key {@code timezone}, if that is set
-     * @throws IllegalArgumentException if a line is invalid, or the zones differ; the message is user-facing
+     * @throws InvalidScheduleException if a line is invalid, or the zones differ; the message is user-facing
      */
     static ScheduleSpec parse(String text, Optional<String> timezone) {
         List<String> zones = new ArrayList<>(timezone.stream().toList());
         String withoutVariables = ZONE_VARIABLE.matcher(text).replaceAll(variable -> {
             zones.add(RuleValueParser.findZoneId(variable.group(1))
-                    .orElseThrow(() -> new IllegalArgumentException("expected " + RuleValueParser.EXPECTED_ZONE
-                            + "; got '" + Utf16.truncate(variable.group(1), 50) + "'")));
+                    .orElseThrow(() -> new InvalidScheduleException(Reason.of(
+                            "expected %s; got '%s'",
+                            Reason.ofPublic(RuleValueParser.EXPECTED_ZONE), Utf16.truncate(variable.group(1), 50)))));
             return "";
         });
         String lines = LAST_WORD.matcher(withoutVariables).replaceAll(word -> {
@@ -39,8 +42,9 @@ final class ZonedCronParser {
         String zone = zones.isEmpty() ? "UTC" : zones.get(0);
         for (String other : zones) {
             if (!ZoneId.of(other).getRules().equals(ZoneId.of(zone).getRules())) {
-                throw new IllegalArgumentException(
-                        "the time zones " + zone + " and " + other + " conflict; remove one");
+                throw new InvalidScheduleException(Reason.of(
+                        "the time zones %s and %s conflict; remove one",
+                        Reason.ofPublic(zone), Reason.ofPublic(other)));
             }
         }
         return ScheduleSpec.ofCron(Cron.parse(lines).toString(), zone);

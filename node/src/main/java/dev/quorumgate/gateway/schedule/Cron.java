@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.schedule;
 
+import dev.quorumgate.common.text.Reason;
 import java.time.LocalDateTime;
 import java.util.Comparator;
 import java.util.List;
@@ -26,7 +27,7 @@ public final class Cron {
     /**
      * Parses schedule lines that are separated by newlines or semicolons.
      *
-     * @throws IllegalArgumentException if a line is invalid or matches no date; the message is user-facing
+     * @throws InvalidScheduleException if a line is invalid or matches no date; the message is user-facing
      */
     public static Cron parse(String text) {
         // The five fields of a single crontab entry may be wrapped over several lines.
@@ -36,7 +37,7 @@ public final class Cron {
                 .filter(line -> !line.isEmpty())
                 .toList();
         if (lines.size() > LINES_MAX) {
-            throw new IllegalArgumentException("expected at most " + LINES_MAX + " lines, got " + lines.size());
+            throw new InvalidScheduleException(Reason.of("expected at most %s lines, got %s", LINES_MAX, lines.size()));
         }
         return new Cron(lines.isEmpty() ? List.of("") : lines);
     }
@@ -47,7 +48,7 @@ public final class Cron {
                 ? OnCalendarLine.parse(normalized)
                 : CrontabLine.parse(normalized);
         if (!line.hasOccurrence()) {
-            throw new IllegalArgumentException("this day does not occur in these months");
+            throw new InvalidScheduleException(Reason.of("this day does not occur in these months"));
         }
         return line;
     }

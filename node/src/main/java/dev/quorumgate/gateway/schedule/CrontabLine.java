@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.schedule;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,11 +92,15 @@ final class CrontabLine {
             return value;
         }
 
-        private IllegalArgumentException invalidValueError(String item) {
-            return new IllegalArgumentException(
-                    "'" + Utf16.truncate(item, 20) + "' is not a valid " + displayName + "; write "
-                            + min + " to " + max + (names.isEmpty() ? "" : ", a name such as " + names.substring(4, 7))
-                            + ", a rising range, a list, or a step up to */" + (max + 1));
+        private InvalidScheduleException invalidValueError(String item) {
+            return new InvalidScheduleException(Reason.of(
+                    "'%s' is not a valid %s; write %s to %s%s, a rising range, a list, or a step up to */%s",
+                    Utf16.truncate(item, 20),
+                    Reason.ofPublic(displayName),
+                    min,
+                    max,
+                    Reason.ofPublic(names.isEmpty() ? "" : ", a name such as " + names.substring(4, 7)),
+                    max + 1));
         }
     }
 
@@ -109,7 +114,7 @@ final class CrontabLine {
     static CalendarLine parse(String text) {
         String[] fields = NICKNAMES.getOrDefault(text, text).split(" ", -1);
         explainUnsupportedSyntax(text, fields.length).ifPresent(reason -> {
-            throw new IllegalArgumentException(reason);
+            throw new InvalidScheduleException(Reason.ofPublic(reason));
         });
         long minutes = Field.MINUTE.parse(fields[0]);
         long hours = Field.HOUR.parse(fields[1]);

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.schedule;
 
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import java.time.DayOfWeek;
 import java.util.Map;
@@ -60,14 +61,15 @@ final class OnCalendarLine {
         Matcher line =
                 LINE.matcher(SHORTHANDS.getOrDefault(firstWord, firstWord) + text.substring(firstWord.length()) + " ");
         if (!line.matches()) {
-            throw new IllegalArgumentException(
-                    "expected systemd's days of the week, date and time, such as 'Mon..Fri *-*-* 03:00'");
+            throw new InvalidScheduleException(
+                    Reason.of("expected systemd's days of the week, date and time, such as 'Mon..Fri *-*-* 03:00'"));
         }
         if (line.group("zone") != null) {
-            throw new IllegalArgumentException("the time zone is unknown; write its IANA name, such as Europe/Berlin");
+            throw new InvalidScheduleException(
+                    Reason.of("the time zone is unknown; write its IANA name, such as Europe/Berlin"));
         }
         if (!fieldOrDefault(line, "year", "*").equals("*")) {
-            throw new IllegalArgumentException("a schedule repeats forever, so its year must be *");
+            throw new InvalidScheduleException(Reason.of("a schedule repeats forever, so its year must be *"));
         }
         parseField(fieldOrDefault(line, "second", "0"), 0, 59, false);
         boolean isFromEnd = fieldOrDefault(line, "end", "-").equals("~")
@@ -113,10 +115,10 @@ final class OnCalendarLine {
         return bits;
     }
 
-    private static IllegalArgumentException invalidValueError(String item, int min, int max) {
-        return new IllegalArgumentException(
-                "systemd does not accept '" + Utf16.truncate(item, 20) + "' there; write *, " + min + " to " + max
-                        + ", a list, a rising range such as 1..5, or a step such as " + min + "/5");
+    private static InvalidScheduleException invalidValueError(String item, int min, int max) {
+        return new InvalidScheduleException(Reason.of(
+                "systemd does not accept '%s' there; write *, %s to %s, a list, a rising range such as 1..5, or a step such as %s/5",
+                Utf16.truncate(item, 20), min, max, min));
     }
 
     private static long parseWeekdays(String text) {
@@ -126,7 +128,7 @@ final class OnCalendarLine {
             int from = parseWeekday(bounds[0]);
             int to = parseWeekday(bounds[bounds.length - 1]);
             if (to < from) {
-                throw new IllegalArgumentException("a range of days must lie within Mon..Sun");
+                throw new InvalidScheduleException(Reason.of("a range of days must lie within Mon..Sun"));
             }
             bits |= (2L << to) - (1L << from);
         }
@@ -138,8 +140,8 @@ final class OnCalendarLine {
                 .filter(day -> day.name().equalsIgnoreCase(name)
                         || day.name().substring(0, 3).equalsIgnoreCase(name))
                 .findAny()
-                .orElseThrow(() -> new IllegalArgumentException(
-                        "'" + Utf16.truncate(name, 20) + "' is not a valid day of the week"))
+                .orElseThrow(() -> new InvalidScheduleException(
+                        Reason.of("'%s' is not a valid day of the week", Utf16.truncate(name, 20))))
                 .getValue();
     }
 }

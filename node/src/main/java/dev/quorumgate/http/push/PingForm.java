@@ -2,6 +2,7 @@ package dev.quorumgate.http.push;
 
 import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.http.server.QueryString;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -21,7 +22,8 @@ final class PingForm {
     /** Returns the URL's parameters and result with those of the body, or empty if the body is the run's output. */
     static Optional<PingQuery> addTo(PingQuery url, String body) {
         String text = body.strip();
-        if (LOG_SYNTAX.matcher(text).find() || !QueryString.split(text).stream().allMatch(PingForm::isPingParameter)) {
+        List<String> parameters = QueryString.split(text);
+        if (!parameters.stream().allMatch(parameter -> isPingParameter(parameter, parameters.size() > 1))) {
             return Optional.empty();
         }
         PingQuery form = PingQuery.of(QueryString.parse(text));
@@ -31,8 +33,11 @@ final class PingForm {
         return isOutput ? Optional.empty() : Optional.of(url.plus(form));
     }
 
-    private static boolean isPingParameter(String parameter) {
+    private static boolean isPingParameter(String parameter, boolean isOneOfSeveral) {
         String name = parameter.substring(0, Math.max(0, parameter.indexOf('=')));
+        if (LOG_SYNTAX.matcher(parameter).find()) {
+            return isOneOfSeveral && name.equals("msg");
+        }
         return RUN_PARAMETERS.contains(name)
                 || JobSettingsParser.NAMES.contains(name)
                 || ResultParameter.find(name).isPresent();

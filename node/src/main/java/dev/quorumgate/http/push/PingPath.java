@@ -2,7 +2,6 @@ package dev.quorumgate.http.push;
 
 import com.google.common.hash.Hashing;
 import dev.quorumgate.common.text.Reason;
-import dev.quorumgate.gateway.checks.ResultWords;
 import dev.quorumgate.gateway.request.PingKeys;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
@@ -25,6 +24,12 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
 
     private static final Pattern UUID = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){4}\\p{XDigit}{8}");
     private static final int PROJECT_LENGTH = 16;
+
+    /** Matches label values that are more likely a suffix, after a segment too many or too few. */
+    private static final Pattern MISPLACED_SUFFIX = Pattern.compile("(?i:start|fail|failed|failure)|KILL|TERM");
+
+    /** Matches a host name such as {@code db1} in the place of a label name. */
+    private static final Pattern HOST_NAME = Pattern.compile("[^@]*\\d");
 
     /**
      * Parses a path below {@link #BASE}.
@@ -89,7 +94,7 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
         }
         String text = "/" + name + "/" + value;
         Optional<PingResult> result = switch (name) {
-            case "fail" -> Optional.of(PingResult.misplaced(text));
+            case "fail" -> Optional.of(PingResult.misplaced(name, text));
             // These are also ordinary label names, as in /state/CA or /state/0.
             case "s" -> Optional.empty();
             case "state", "success" ->
@@ -103,10 +108,10 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
             return result;
         }
         // runitor always ends its path with the result.
-        boolean precedesResult =
-                (ResultWords.mayBeHostName(name) && !name.contains("@")) || userAgent.startsWith("runitor");
-        return ResultWords.isMisplacedSuffix(value) || (precedesResult && PingResult.looksLikeFailure(value))
-                ? Optional.of(PingResult.misplaced(text))
+        boolean precedesResult = HOST_NAME.matcher(name).matches() || userAgent.startsWith("runitor");
+        return MISPLACED_SUFFIX.matcher(value.strip()).matches()
+                        || (precedesResult && PingResult.looksLikeFailure(value))
+                ? Optional.of(PingResult.misplaced(name, text))
                 : Optional.empty();
     }
 

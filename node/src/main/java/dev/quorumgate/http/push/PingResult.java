@@ -4,6 +4,7 @@ import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.checks.ResultWords;
 import dev.quorumgate.metrics.format.GoQuote;
+import dev.quorumgate.metrics.model.ReasonParts;
 import dev.quorumgate.state.command.Command;
 import java.util.List;
 import java.util.Optional;
@@ -28,6 +29,10 @@ record PingResult(Command.Signal signal, int exitCode, Reason reason) {
 
     static final Pattern NUMBER = Pattern.compile("-?[0-9]{1,10}");
 
+    /** Matches the non-zero exit codes of Unix, and the error codes of Windows. Other numbers are more likely IDs. */
+    private static final Pattern LIKELY_EXIT_CODE =
+            Pattern.compile("[1-9]\\d?|1\\d\\d|2[0-4]\\d|25[0-5]|-\\d+|[2-4]\\d{9}");
+
     /** The Linux signal names in numeric order, starting at 1. systemd passes these names in {@code EXIT_STATUS}. */
     private static final List<String> SIGNAL_NAMES = List.of(
             "HUP INT QUIT ILL TRAP ABRT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG XCPU XFSZ VTALRM PROF WINCH IO PWR SYS"
@@ -50,10 +55,10 @@ record PingResult(Command.Signal signal, int exitCode, Reason reason) {
     }
 
     /** Returns the failure for a last label that may be meant as a result. */
-    static PingResult misplaced(String text) {
+    static PingResult misplaced(String label, String text) {
         return failure(Reason.of(
                 "the path ends in %s, which may be a label or a result; write /NAME/VALUE for each label, and then /start, /0, /fail or the exit code",
-                quote(text)));
+                ReasonParts.labelThatMayBeResult(label, quote(text))));
     }
 
     private static String quote(String text) {
@@ -69,10 +74,16 @@ record PingResult(Command.Signal signal, int exitCode, Reason reason) {
         return parseWord(text).or(() -> parseExitCode(text));
     }
 
-    /** Returns whether text that may be part of a label or parameter would report a failure as a suffix. */
-    static boolean looksLikeFailure(String text) {
+    /**
+     * Returns whether text that may be part of a label or parameter would report a failure as a suffix. The word "false"
+     * is more likely a flag, as in {@code /ipv6/false}.
+     */
+    static boolean looksLikeFailure(String rawText) {
+        String text = rawText.strip();
         return parseSuffix(text).filter(PingResult::isFailure).isPresent()
-                && (!NUMBER.matcher(text.strip()).matches() || ResultWords.isLikelyExitCode(text));
+                && !text.equalsIgnoreCase("false")
+                && (!NUMBER.matcher(text).matches()
+                        || LIKELY_EXIT_CODE.matcher(text).matches());
     }
 
     /** Parses only the suffixes that Healthchecks clients append, for places where other words are likely data. */

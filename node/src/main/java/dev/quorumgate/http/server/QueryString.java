@@ -1,6 +1,7 @@
 package dev.quorumgate.http.server;
 
 import com.google.common.base.Splitter;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import java.net.URLDecoder;
@@ -26,7 +27,7 @@ public final class QueryString {
         String[] parameters = query.split("&", PARAMETERS_MAX + 1);
         if (parameters.length > PARAMETERS_MAX) {
             throw new RequestException(
-                    RefusalReason.MALFORMED, "the query has more than " + PARAMETERS_MAX + " parameters");
+                    RefusalReason.MALFORMED, Reason.of("the query has more than %s parameters", PARAMETERS_MAX));
         }
         return List.of(parameters);
     }

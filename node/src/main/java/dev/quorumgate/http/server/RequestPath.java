@@ -1,6 +1,7 @@
 package dev.quorumgate.http.server;
 
 import com.google.common.base.CharMatcher;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,8 @@ public record RequestPath(String decoded) {
         if (raw.indexOf(REPLACEMENT) >= 0) {
             // Jetty replaces undecodable bytes with this character, so different paths could name the same group.
             throw new RequestException(
-                    RefusalReason.MALFORMED, "invalid UTF-8 in the path; if U+FFFD itself is meant, percent-encode it");
+                    RefusalReason.MALFORMED,
+                    Reason.of("invalid UTF-8 in the path; if U+FFFD itself is meant, percent-encode it"));
         }
         if (raw.indexOf('%') < 0
                 && !raw.contains("/.")
@@ -41,7 +43,8 @@ public record RequestPath(String decoded) {
             if (component.equals(".") || component.equals("..")) {
                 throw new RequestException(
                         RefusalReason.MALFORMED,
-                        "path component \"" + component + "\" is not allowed; write it as %2E in a label value");
+                        Reason.ofPublic("path component \"" + component
+                                + "\" is not allowed; write it as %2E in a label value"));
             }
         }
         byte[] bytes = raw.getBytes(StandardCharsets.UTF_8);
@@ -55,7 +58,7 @@ public record RequestPath(String decoded) {
             int low = i + 2 < bytes.length ? Character.digit(bytes[i + 2], 16) : -1;
             if (high < 0 || low < 0) {
                 throw new RequestException(
-                        RefusalReason.MALFORMED, "400 Bad Request: malformed percent escape in the path");
+                        RefusalReason.MALFORMED, Reason.of("400 Bad Request: malformed percent escape in the path"));
             }
             char c = (char) (high << 4 | low);
             decoded.append(c == '/' ? ENCODED_SLASH : c);

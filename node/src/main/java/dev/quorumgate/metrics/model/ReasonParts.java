@@ -1,12 +1,15 @@
 package dev.quorumgate.metrics.model;
 
 import dev.quorumgate.common.text.Reason;
+import dev.quorumgate.common.text.Utf16;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
 /** Builds the parts of a {@link Reason} that name metrics and groups. */
 public final class ReasonParts {
+    private static final int NAME_LENGTH_MAX = 200;
+
     private ReasonParts() {}
 
     /** Returns a valid metric name, which is public: a scrape would show it, and an alert needs it to be useful. */
@@ -20,6 +23,21 @@ public final class ReasonParts {
 
     public static Reason type(MetricType type) {
         return Reason.ofPublic(type.lowerCaseName());
+    }
+
+    /** Quotes the last label of a ping, which may be meant as its result. */
+    public static Reason labelThatMayBeResult(String name, String quote) {
+        return Reason.of(
+                new Reason.Part(Reason.Audience.DETAILS, Utf16.truncate(name, NAME_LENGTH_MAX), quote, "a label"));
+    }
+
+    /** Returns the name that {@link #labelThatMayBeResult} has given to a reason. */
+    public static Optional<String> findLabelThatMayBeResult(Reason reason) {
+        return reason.parts().stream()
+                .filter(part -> part.audience() == Reason.Audience.DETAILS
+                        && !part.subject().isEmpty())
+                .map(Reason.Part::subject)
+                .findFirst();
     }
 
     /** Names a group other than the rejected one, for those who may read it. */

@@ -45,8 +45,7 @@ public final class PushCheck {
 
     private @Nullable Refusal validate(GroupingKey key) {
         if (delta.nameIndex().isComparisonLimitExceeded()) {
-            return new Refusal(
-                    Outcome.Cause.INCONSISTENT, Reason.of("%s", LegacyDuplicateSearch.LIMIT_EXCEEDED_MESSAGE));
+            return new Refusal(Outcome.Cause.INCONSISTENT, Reason.of(LegacyDuplicateSearch.LIMIT_EXCEEDED_MESSAGE));
         }
         Reason limitError = delta.checkLimits(savepoint, limits);
         if (limitError != null) {

@@ -47,8 +47,7 @@ public final class ExportExecutor {
             "their process started before one that the cluster has forgotten, so they may have counted already."
                     + " Raise --otlp.sender-memory, send deltas, or check the clock of the sender";
 
-    private static final Refusal NO_ROOM =
-            new Refusal(Outcome.Cause.LIMIT, Reason.of("%s", Outcome.SendersFull.REASON));
+    private static final Refusal NO_ROOM = new Refusal(Outcome.Cause.LIMIT, Reason.of(Outcome.SendersFull.REASON));
 
     private final EntryContext entry;
     private final Caller caller;

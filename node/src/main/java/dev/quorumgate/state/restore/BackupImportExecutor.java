@@ -198,9 +198,7 @@ public final class BackupImportExecutor {
                                 run.startNanos(),
                                 run.id(),
                                 run.value(),
-                                entry.format()
-                                        .toStored(new Reason(run.detail()))
-                                        .stored(),
+                                run.detail(),
                                 run.source(),
                                 restoresFullState ? run.host() : ""))
                         .stream())

@@ -20,7 +20,7 @@ public final class Permissions {
 
     /** No access, for reads on a node that does not know the access rules. */
     public static final Permissions NONE =
-            new Permissions(Rules.NONE, List.of(), List.of(), SelectorMatcher.DIRECT, false);
+            new Permissions(Rules.NONE, List.of(), List.of(), SelectorMatcher.DIRECT, false, false);
 
     private static final Permissions ALL_WITHOUT_DETAILS = ALL.withoutDetails();
 
@@ -34,18 +34,21 @@ public final class Permissions {
 
     private final SelectorMatcher matcher;
     private final boolean allowsDetails;
+    private final boolean canLogIn;
 
     private Permissions(
             Rules rules,
             List<String> userNames,
             List<SelectorIndex> grants,
             SelectorMatcher matcher,
-            boolean allowsDetails) {
+            boolean allowsDetails,
+            boolean canLogIn) {
         this.rules = rules;
         this.userNames = userNames;
         this.grants = grants;
         this.matcher = matcher;
         this.allowsDetails = allowsDetails;
+        this.canLogIn = canLogIn;
     }
 
     /**
@@ -74,7 +77,8 @@ public final class Permissions {
     private static Permissions ofGrantees(Rules rules, List<String> userNames, List<String> grantees) {
         List<SelectorIndex> grants = new ArrayList<>(grantees.size());
         grantees.forEach(name -> rules.grantsOf(name).ifPresent(grants::add));
-        return new Permissions(rules, userNames, grants, SelectorMatcher.DIRECT, true);
+        boolean canLogIn = !userNames.isEmpty() || grantees.equals(Grant.UNAUTHENTICATED);
+        return new Permissions(rules, userNames, grants, SelectorMatcher.DIRECT, true, canLogIn);
     }
 
     /** Recreates a single permission from an earlier result of {@link #selectors}, regardless of the current rules. */
@@ -94,7 +98,8 @@ public final class Permissions {
                 List.of(),
                 rules.grantsOf(Grant.EVERYONE).stream().toList(),
                 SelectorMatcher.DIRECT,
-                allowsDetails);
+                allowsDetails,
+                false);
     }
 
     /** Returns the positions of the grants that a search finds in the client's indexes, in document order. */
@@ -119,22 +124,22 @@ public final class Permissions {
 
     /** Returns a copy that evaluates selectors with the given matcher. */
     public Permissions with(SelectorMatcher newMatcher) {
-        return new Permissions(rules, userNames, grants, newMatcher, allowsDetails);
+        return new Permissions(rules, userNames, grants, newMatcher, allowsDetails, canLogIn);
     }
 
     /** Returns a copy that {@linkplain #canReadDetails can read no details}. */
     public Permissions withoutDetails() {
-        return new Permissions(rules, userNames, grants, matcher, false);
+        return new Permissions(rules, userNames, grants, matcher, false, canLogIn);
     }
 
-    /** Returns whether the node asks for no credentials, so that the client cannot log in. */
-    public boolean hasNoLogin() {
-        return userNames.isEmpty();
+    /** Returns whether the node accepts credentials. */
+    public boolean canLogIn() {
+        return canLogIn;
     }
 
     /** Returns whether the client is denied details only because nothing identifies it, and no rule restricts it. */
     public boolean isOpenGateway() {
-        return hasNoLogin() && !allowsDetails;
+        return !canLogIn && !allowsDetails;
     }
 
     /** Returns the rules that grant these permissions, or no rules if access is unrestricted. */

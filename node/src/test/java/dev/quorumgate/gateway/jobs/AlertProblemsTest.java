@@ -37,6 +37,18 @@ class AlertProblemsTest {
     }
 
     @Test
+    void checkThatKeepsFailingComesBeforeOldFailures() {
+        IntStream.range(0, AlertProblems.MAX).forEach(run -> replica.run(failure("old" + run)));
+        replica.advanceTime(Duration.ofDays(2));
+
+        for (int run = 0; run <= RunHistory.RUNS_MAX; run++) {
+            replica.advanceTime(Duration.ofMinutes(1));
+            replica.run(failure("today"));
+            assertThat(alertedIds()).startsWith("today");
+        }
+    }
+
+    @Test
     void fleetThatKeepsFailingKeepsItsAlerts() {
         Random random = new Random(1);
         List<Integer> hosts = new ArrayList<>(IntStream.range(0, 120).boxed().toList());
@@ -44,7 +56,7 @@ class AlertProblemsTest {
         for (int run = 0; run < RunHistory.RUNS_MAX + 4; run++) {
             Collections.shuffle(hosts, random);
             for (int host : hosts) {
-                replica.advanceTime(Duration.ofSeconds(30));
+                replica.advanceTime(Duration.ofMillis(100));
                 replica.run(failure("h" + host));
             }
             alerted.add(Set.copyOf(alertedIds()));

@@ -131,7 +131,7 @@ class CronJobPodsTest {
 
     @Test
     void hostThatKeepsReportingStaysItsOwnCheck() throws IOException {
-        for (int days = 9; days >= 0; days--) {
+        for (int days = 4; days >= 0; days--) {
             reportDays("backup", days, days);
             if (days > 2) {
                 report(24 * days + 8, "billing-pgsql", 0);

@@ -114,6 +114,7 @@ class RecipeAdviceTest {
         "/task/0b5e2c1a-7d3f-4a69-9c21-5f8e7a6b4d30, /task/1b5e2c1a-7d3f-4a69-9c21-5f8e7a6b4d31, task",
         "/shard/a/attempt/1, /shard/a/attempt/2, attempt",
         "/shard/a, /shard/b, ",
+        "/full/true, /full/false, ",
         "/instance/db-1/id/a, /instance/db-2/id/b, "
     })
     void successfulRerunUnderNewIdGetsAdvice(String first, String rerun, String label) throws IOException {

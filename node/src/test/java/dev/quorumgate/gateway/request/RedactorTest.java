@@ -7,6 +7,7 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.ReasonParts;
 import dev.quorumgate.state.apply.TestRules;
+import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;
@@ -82,6 +83,8 @@ class RedactorTest {
         assertThat(scraper.redactOutput(key, "secret"))
                 .contains("log in", "quorumgate job list --job='a; b'")
                 .doesNotContain("secret", "access:");
+        assertThat(new Redactor(Permissions.of(Rules.NONE, Grant.UNAUTHENTICATED)).redactOutput(key, "secret"))
+                .contains("log in");
         assertThat(anonymous.redactOutput(key, "secret"))
                 .contains("quorumgate job list --job='a; b'", "access: [{user: '*', may: admin}]")
                 .doesNotContain("secret", "log in");

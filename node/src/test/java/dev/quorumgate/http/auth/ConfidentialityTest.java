@@ -313,6 +313,8 @@ class ConfidentialityTest {
         fixture.backdate("0S");
         accept(user, "POST", "/ping/job/otter-ping/3?expected_every=1d", "HIDDEN-OUTPUT");
         accept(user, "GET", "/ping/job/otter-result?s=HIDDEN-RESULT&grace=HIDDEN-SETTING", "");
+        accept(user, "GET", "/ping/job/otter-zone?schedule=TZ=HIDDEN-SCHEDULE", "");
+        accept(user, "GET", "/ping/job/otter-name?expected_every%3DHIDDEN-SETTING", "");
         accept(user, "GET", "/ping/job/otter-schedule?expected_every=HIDDEN-SCHEDULE", "");
         for (int i = 0; i < 5; i++) {
             address = "203.0.113." + (1 + i % 2);

@@ -86,6 +86,17 @@ class JobPageTest {
     }
 
     @Test
+    void sharedLabelsIncludeTheChecksOfLaterPages() throws IOException {
+        for (int i = 0; i < 110; i++) {
+            server.get("/ping/job/a/env/prod/instance/web-" + i + "/1");
+        }
+        assertThat(fetchJobPage("a")).contains("Shared labels");
+
+        server.get("/ping/job/a/env/dev/instance/web/0");
+        assertThat(fetchJobPage("a")).doesNotContain("Shared labels");
+    }
+
+    @Test
     void retiredHostsFailureStaysOutOfRemainingHostsRow() throws IOException {
         for (int hours = 3; hours > 0; hours--) {
             scene.backdate(hours + "H").get("/ping/job/a/instance/x/0?expected_every=1h");

@@ -37,6 +37,7 @@ class PingFormTest {
             ?expected_every=1d | 'exit_code=2\\r\\n'              | exit code 2                | ''
             ''                 | status=fail&msg=disk+full        | the job reported a failure | disk full
             ''                 | success=false&msg=disk full      | the job reported a failure | disk full
+            ''                 | status=down&msg=full, free=0     | the job reported a failure | full, free=0
             /3                 | msg=disk+full&host=db-1&rid=7    | exit code 3                | disk full
             /3?msg=late        | expected_every=1d                | exit code 3                | late
             /3                 | exit_code=0                      | exit code 3                | exit_code=0

@@ -150,6 +150,7 @@ class PingUrlSyntaxTest {
         "/0?success=0, ok",
         "/success/false, failed",
         "/success/1, ok",
+        "/ipv6/false, ok",
         "?return_code=1, failed",
         "?returnCode=0, ok",
         "?_s=1, ok",
@@ -189,6 +190,7 @@ class PingUrlSyntaxTest {
             /exit_code/x                       | /exit_code/x                 | /exit_code/0
             /fail/1                            | /fail/1                      | /
             /db1/1                             | /db1/1                       | /db1/0
+            /db1/SEGV                          | /db1/SEGV                    | /db1/0
             /host/FAILED                       | /host/FAILED                 | /host/0
             /instance/start                    | /instance/start              | /instance/0
             /main/failure                      | /main/failure                | /main/success
@@ -322,6 +324,9 @@ class PingUrlSyntaxTest {
     void runitorAlwaysEndsItsPathWithTheResult() throws IOException {
         assertThat(ping("/backup/1")).isEqualTo("OK");
         assertThat(ping("/backup/1", "User-Agent: runitor/1.4")).contains("counts as a failure");
+        assertThat(ping("/nightly/2", "User-Agent: runitor/1.4")).contains("counts as a failure");
+        scene.backdate("1S").get("/ping/job/a/nightly/0");
+        assertThat(scene.fetchJob("a").get("failing_group_count").asInt()).isOne();
     }
 
     private static Ping parse(String name, String... values) {

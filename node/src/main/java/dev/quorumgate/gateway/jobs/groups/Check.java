@@ -96,14 +96,17 @@ public record Check(
         return latestGroup().presence() == GroupRuns.Presence.AWAITED;
     }
 
-    /** Returns whether a group is a manual run of this check's CronJob; see {@link StrayGroups}. */
+    /** Returns whether this is the check of a CronJob, which manual runs can join; see {@link StrayGroups}. */
+    public boolean isCronJob() {
+        return policy.usesAutomaticGrouping()
+                && groups.stream().anyMatch(each -> each.groupPolicy().shape() == StrayGroups.Shape.CRON_JOB_POD);
+    }
+
+    /** Returns whether one of a CronJob's groups would have another check key by itself. */
     public boolean isManualRun(GroupRuns group) {
         return group.groupPolicy().shape() == StrayGroups.Shape.OTHER
-                && group.groupPolicy().jobPolicy().usesAutomaticGrouping()
-                && policy.usesAutomaticGrouping()
                 && group.groupPolicy().checkKeyHashOf(group.key())
-                        != key.labels().hash64()
-                && groups.stream().anyMatch(each -> each.groupPolicy().shape() == StrayGroups.Shape.CRON_JOB_POD);
+                        != key.labels().hash64();
     }
 
     public boolean hasGroupWith(GroupRuns.Presence presence) {

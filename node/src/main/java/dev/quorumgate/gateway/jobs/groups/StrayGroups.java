@@ -1,13 +1,16 @@
 package dev.quorumgate.gateway.jobs.groups;
 
 import dev.quorumgate.gateway.checks.KeyPatterns;
-import dev.quorumgate.gateway.checks.ResultWords;
 import dev.quorumgate.gateway.jobs.policy.CheckKey;
 import dev.quorumgate.gateway.jobs.policy.JobPolicy;
 import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.metrics.model.ReasonParts;
+import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.Run;
+import dev.quorumgate.state.runs.RunIntervals;
 import dev.quorumgate.state.view.Group;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -45,11 +48,7 @@ public record StrayGroups(Supplier<Stream<GroupRuns>> groups, Function<GroupRuns
         OTHER;
 
         static Shape of(Group group, GroupingKey checkKey, JobPolicy policy) {
-            List<Run> pings = group.runs().pings().finishedRuns();
-            if (!pings.isEmpty()
-                    && !pings.get(pings.size() - 1).detail().isEmpty()
-                    && pings.stream().allMatch(run -> run.kind() == Run.Kind.FAILED)
-                    && group.key().labels().stream().anyMatch(StrayGroups::mayBeResult)) {
+            if (findMisplacedResult(group).isPresent()) {
                 return MISPLACED_RESULT;
             }
             return policy.usesAutomaticGrouping()
@@ -77,10 +76,14 @@ public record StrayGroups(Supplier<Stream<GroupRuns>> groups, Function<GroupRuns
         return shapes.size() > 1;
     }
 
-    private static boolean mayBeResult(Label label) {
-        return !label.name().equals(GroupingKey.JOB)
-                && (ResultWords.isMisplacedSuffix(label.value())
-                        || (ResultWords.mayBeHostName(label.name()) && ResultWords.isLikelyExitCode(label.value())));
+    /** Returns the name of the label that may be the result of a group that has never done anything but fail. */
+    private static Optional<String> findMisplacedResult(Group group) {
+        PingHistory pings = group.runs().pings();
+        return pings.lastFinishedRun()
+                .flatMap(run -> ReasonParts.findLabelThatMayBeResult(run.reason()))
+                .filter(name -> group.key().hasLabel(name)
+                        && !name.equals(GroupingKey.JOB)
+                        && pings.finishedRuns().stream().allMatch(Run::isFailure));
     }
 
     /** Returns the check of each stray group. */
@@ -93,7 +96,7 @@ public record StrayGroups(Supplier<Stream<GroupRuns>> groups, Function<GroupRuns
             if (policy.shape() == Shape.CRON_JOB_POD && seen.add(policy.checkKeyHash())) {
                 addCronJob(group, cronJobs);
             } else if (policy.shape() == Shape.MISPLACED_RESULT) {
-                successKeysOf(group.key())
+                successKeysOf(group.group())
                         .forEach(key -> failuresBySuccess
                                 .computeIfAbsent(key, any -> new ArrayList<>())
                                 .add(group.key()));
@@ -111,13 +114,12 @@ public record StrayGroups(Supplier<Stream<GroupRuns>> groups, Function<GroupRuns
         return checks;
     }
 
-    private static Stream<GroupingKey> successKeysOf(GroupingKey failure) {
-        return failure.labels().stream()
-                .filter(StrayGroups::mayBeResult)
-                .flatMap(result -> SUCCESS_SUFFIXES.stream()
-                        .map(suffix -> GroupingKey.of(failure.labels().stream()
-                                .map(label -> label.equals(result) ? new Label(label.name(), suffix) : label)
-                                .toList())));
+    private static Stream<GroupingKey> successKeysOf(Group failure) {
+        String name = findMisplacedResult(failure).orElseThrow();
+        return SUCCESS_SUFFIXES.stream()
+                .map(suffix -> GroupingKey.of(failure.key().labels().stream()
+                        .map(label -> label.name().equals(name) ? new Label(name, suffix) : label)
+                        .toList()));
     }
 
     private void addCronJob(GroupRuns pod, Map<Place, List<CronJob>> cronJobs) {
@@ -132,10 +134,16 @@ public record StrayGroups(Supplier<Stream<GroupRuns>> groups, Function<GroupRuns
         }
     }
 
-    /** A pod that keeps reporting belongs to a DaemonSet, or is a host with such a name. */
+    /** A Job's pod ends with its first success. One that keeps reporting belongs to a DaemonSet, or is a host. */
     private boolean mayBeManualRun(GroupRuns group) {
+        RunIntervals runs = group.group().runIntervals();
         return group.groupPolicy().shape() == Shape.OTHER
-                && Deadline.afterLongestGap(group.group().runIntervals()).isEmpty()
+                && runs.lastNanos() - runs.firstNanos() < JobRunCounters.FIRST_RUN_LIMIT.toNanos()
+                && Deadline.afterLongestGap(runs).isEmpty()
+                && group.pings().finishedRuns().stream()
+                                .filter(run -> !run.isFailure())
+                                .count()
+                        <= 1
                 && isGroupedAutomatically(group);
     }
 

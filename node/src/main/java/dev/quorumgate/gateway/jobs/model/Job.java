@@ -34,6 +34,7 @@ import java.util.Optional;
  * @param pingSettings the most recently changed ping settings among the checks, even if a rule overrides them
  * @param explanation why the job is in its state, and what will change the state
  * @param groupingHints hints on which groups are or should be one check; empty in a job list
+ * @param commonLabels the labels that all checks have, including {@code job}; empty in a job list
  * @param checks the requested checks, worst state first; empty in a job list
  */
 public record Job(
@@ -56,6 +57,7 @@ public record Job(
         String explanation,
         List<String> groupingHints,
         int checkCount,
+        List<Label> commonLabels,
         List<CheckState> checks) {
     /**
      * The monitoring status of one check. Components with the same name as in {@link Job} have the same meaning.

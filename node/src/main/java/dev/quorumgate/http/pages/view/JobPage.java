@@ -169,7 +169,7 @@ public record JobPage(
         if (isSelectionMissing && listedMax < paging.total() && checkKeys.size() < job.checkCount()) {
             return of(name, checkId, offset, paging.total(), data, layout, nameRules);
         }
-        List<Label> commonLabels = findCommonLabels(checkKeys);
+        List<Label> commonLabels = findCommonLabels(job);
         List<CheckRow> checkRows = job.checks().stream()
                 .map(each -> new CheckRow(
                         each,
@@ -210,13 +210,11 @@ public record JobPage(
                         .isEmpty();
     }
 
-    private static List<Label> findCommonLabels(List<GroupingKey> checkKeys) {
-        return checkKeys.size() < 2
+    private static List<Label> findCommonLabels(Job job) {
+        return job.checkCount() < 2
                 ? List.of()
-                : GroupRow.visibleLabels(checkKeys.get(0)).stream()
+                : GroupRow.visibleLabels(GroupingKey.of(job.commonLabels())).stream()
                         .skip(1)
-                        .filter(label -> checkKeys.stream()
-                                .allMatch(other -> other.labels().contains(label)))
                         .toList();
     }
 
