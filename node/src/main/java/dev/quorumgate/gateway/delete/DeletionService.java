@@ -302,7 +302,8 @@ public final class DeletionService {
                         .allMatch(key -> permissions.isAllowed(Permission.SCRAPE, key));
         Redactor redactor = new Redactor(permissions);
         return TrashRestore.run(matches, rules, command -> appender.append(client, command))
-                .thenApply(result -> result.withMessages(message ->
-                        isReadable || message.isEmpty() ? redactor.redactResponse(message) : Reason.of(UNREADABLE)));
+                .thenApply(result -> result.withMessages(message -> isReadable || message.isEmpty()
+                        ? redactor.redactResponse(message)
+                        : Reason.ofPublic(UNREADABLE)));
     }
 }

@@ -89,7 +89,7 @@ public final class MemoryBudget {
                         RefusalReason.TOO_LARGE,
                         Reason.of(
                                 "the request may need more than the %s bytes of memory that this node allows per request; push less at a time, or give the node more memory (%s)",
-                                requestBytesMax, Reason.of(Alarm.HEAP_SETTING)));
+                                requestBytesMax, Reason.ofPublic(Alarm.HEAP_SETTING)));
             }
             if (targetBytes > limit) {
                 checkFreeHeap(targetBytes);

@@ -20,7 +20,7 @@ public record BodyLimit(int bytes, boolean isLimitedByHeap) {
                         RefusalReason.TOO_LARGE,
                         Reason.of(
                                 "the body has more than %s bytes, the most that this node can parse with its memory; push less at a time, or give the node more memory (%s)",
-                                bytes, Reason.of(Alarm.HEAP_SETTING)))
+                                bytes, Reason.ofPublic(Alarm.HEAP_SETTING)))
                 : RequestException.bodyTooLarge(bytes);
     }
 }

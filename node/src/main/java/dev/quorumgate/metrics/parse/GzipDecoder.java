@@ -124,6 +124,7 @@ final class GzipDecoder {
             // reported below
         }
         throw new MalformedPushException(
-                Reason.of("flate: corrupt input before offset %s", inflater.getBytesRead()), Reason.of(CORRUPT_HINT));
+                Reason.of("flate: corrupt input before offset %s", inflater.getBytesRead()),
+                Reason.ofPublic(CORRUPT_HINT));
     }
 }

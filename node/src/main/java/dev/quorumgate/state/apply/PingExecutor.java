@@ -113,7 +113,8 @@ final class PingExecutor {
                 .filter(message -> !message.isEmpty() && entry.format().supportsRunCounters());
         if (entry.format().keepsPermittedSettings() && !canPushToWholeCheck(settings)) {
             settings = settings.withRunLabels(Optional.empty());
-            error = Optional.of(Reason.join("; ", List.of(error.orElse(Reason.NONE), Reason.of(FORBIDDEN_RUN_LABELS))));
+            error = Optional.of(
+                    Reason.join("; ", List.of(error.orElse(Reason.NONE), Reason.ofPublic(FORBIDDEN_RUN_LABELS))));
         }
         if (!settings.equals(JobSettings.NONE) && entry.format().supportsRunCounters()) {
             updated = runs.without(Warning.Kind.SETTINGS);
@@ -127,7 +128,7 @@ final class PingExecutor {
                 updated = updated.with(Optional.of(
                         PingSettings.applyPing(runs.pingSettings(), settings, ping.source(), entry.timeNanos())));
             } else {
-                error = Optional.of(Reason.of(FORBIDDEN_RUN_LABELS));
+                error = Optional.of(Reason.ofPublic(FORBIDDEN_RUN_LABELS));
             }
         }
         List<Warning> warnings =

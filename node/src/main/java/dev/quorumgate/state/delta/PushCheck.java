@@ -45,7 +45,8 @@ public final class PushCheck {
 
     private @Nullable Refusal validate(GroupingKey key) {
         if (delta.nameIndex().isComparisonLimitExceeded()) {
-            return new Refusal(Outcome.Cause.INCONSISTENT, Reason.of(LegacyDuplicateSearch.LIMIT_EXCEEDED_MESSAGE));
+            return new Refusal(
+                    Outcome.Cause.INCONSISTENT, Reason.ofPublic(LegacyDuplicateSearch.LIMIT_EXCEEDED_MESSAGE));
         }
         Reason limitError = delta.checkLimits(savepoint, limits);
         if (limitError != null) {

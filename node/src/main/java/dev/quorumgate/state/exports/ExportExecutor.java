@@ -47,7 +47,8 @@ public final class ExportExecutor {
             "their process started before one that the cluster has forgotten, so they may have counted already."
                     + " Raise --otlp.sender-memory, send deltas, or check the clock of the sender";
 
-    private static final Refusal NO_ROOM = new Refusal(Outcome.Cause.LIMIT, Reason.of(Outcome.SendersFull.REASON));
+    private static final Refusal NO_ROOM =
+            new Refusal(Outcome.Cause.LIMIT, Reason.ofPublic(Outcome.SendersFull.REASON));
 
     private final EntryContext entry;
     private final Caller caller;
@@ -120,7 +121,7 @@ public final class ExportExecutor {
         boolean mustRetry =
                 pointsWithoutRoom > 0 && export.id() == 0 && refused.isEmpty() && senders.skippedPointCount() == 0;
         refused = refused.plus(mustRetry ? 0 : pointsWithoutRoom, NO_ROOM.reason());
-        RefusedPoints lost = refused.plus(senders.skippedPointCount(), Reason.of(EVICTED_SENDER_MESSAGE));
+        RefusedPoints lost = refused.plus(senders.skippedPointCount(), Reason.ofPublic(EVICTED_SENDER_MESSAGE));
         RefusedPoints failedPoints = aggregator.selectPointsThatFailJob(refused, lost);
         if (!failedPoints.isEmpty() && delta.group(key) != null) {
             delta.recordFailure(

@@ -89,7 +89,7 @@ public final class BackupImportExecutor {
             return importSenders(totals.senders());
         }
         if (totals.needsRule() && !hasAggregationSetting()) {
-            return new Outcome.Rejected(Outcome.Cause.NOT_ADDABLE, Reason.of(MISSING_RULE_MESSAGE), 0);
+            return new Outcome.Rejected(Outcome.Cause.NOT_ADDABLE, Reason.ofPublic(MISSING_RULE_MESSAGE), 0);
         }
         Group group = buildGroup();
         boolean isStored = !(restoresFullState && saved.isTombstone())
