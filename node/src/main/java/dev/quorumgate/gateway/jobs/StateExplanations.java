@@ -11,7 +11,13 @@ record StateExplanations(JobEvaluation evaluation) {
     String explainState(CheckRuns check) {
         Optional<ExpectedRun> expectation = evaluation.expectedRunOf(check);
         return switch (evaluation.stateOf(check)) {
-            case FAILING -> explainFailure(check.failure().orElseThrow());
+            case FAILING ->
+                explainFailure(check.failure().orElseThrow())
+                        + (check.check().isCronJob()
+                                        && check.check()
+                                                .isManualRun(check.check().latestGroup())
+                                ? " The success of a manual run does not count, because it may be a dry run."
+                                : "");
             case OVERDUE ->
                 "A run was missed according to "
                         + describeSchedule(check) + ". The check is overdue until "

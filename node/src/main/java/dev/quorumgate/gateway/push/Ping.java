@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.push;
 
 import dev.quorumgate.common.text.Reason;
+import dev.quorumgate.common.text.UnicodeText;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -87,18 +88,28 @@ public record Ping(
 
     /** Reads the body as parameters, or else as output. Keeps its tail, because programs print their errors last. */
     WithOutput read(PushBody body, FormReader forms) {
-        String tail = readTail(body);
+        byte[] tail = readTail(body);
         Optional<Ping> complete =
-                body.length() == 0 || body.length() > FORM_BYTES_MAX ? Optional.empty() : forms.read(tail);
+                body.length() == 0 || body.length() > FORM_BYTES_MAX ? Optional.empty() : readForm(tail, forms);
         Ping ping = complete.orElse(this);
-        return new WithOutput(ping, ping.toOutput(complete.isPresent() || tail.isEmpty() ? ping.message : tail));
+        String output =
+                complete.isPresent() || tail.length == 0 ? ping.message : new String(tail, StandardCharsets.UTF_8);
+        return new WithOutput(ping, ping.toOutput(output));
     }
 
-    private static String readTail(PushBody body) {
+    private static Optional<Ping> readForm(byte[] body, FormReader forms) {
+        try {
+            return forms.read(UnicodeText.decode(body));
+        } catch (IOException notText) {
+            return Optional.empty();
+        }
+    }
+
+    private static byte[] readTail(PushBody body) {
         int length = Math.max(FORM_BYTES_MAX, BYTES_PER_CHARACTER_MAX * PingHistory.OUTPUT_LENGTH_MAX);
         try (InputStream bytes = body.stream()) {
             bytes.skipNBytes(Math.max(0, body.length() - length));
-            return new String(bytes.readAllBytes(), StandardCharsets.UTF_8);
+            return bytes.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.rules;
 
+import com.google.common.base.CharMatcher;
 import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.schedule.InvalidScheduleException;
@@ -90,7 +91,9 @@ public final class JobSettingsParser {
         }
     }
 
-    private static Optional<List<String>> parseRunLabels(String text) {
+    /** Also accepts the brackets of a rule, in which alerts give their advice. */
+    private static Optional<List<String>> parseRunLabels(String list) {
+        String text = CharMatcher.anyOf("[] ").trimFrom(list);
         if (text.isEmpty() || text.equals(NONE)) {
             return Optional.of(text.isEmpty() ? List.of() : JobSettings.DEFAULT_RUN_LABELS);
         }

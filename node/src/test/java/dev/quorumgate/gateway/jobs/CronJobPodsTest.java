@@ -109,6 +109,7 @@ class CronJobPodsTest {
         report(9, scheduledPod("backup", 0, ""), 1);
         report(8, "dry-run-w5d2z", 0);
         assertThat(checks()).containsExactly("backup-* failing");
+        assertThat(evaluator().findJob("a").orElseThrow().explanation()).contains("a manual run does not count");
 
         report(7, scheduledPod("backup", -1, ""), 0);
         assertThat(checks()).containsExactly("backup-* ok");

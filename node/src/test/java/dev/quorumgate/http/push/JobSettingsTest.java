@@ -117,7 +117,7 @@ class JobSettingsTest {
         "schedule=none&expected_every=1d, ''",
         "expected_every=1d&timezone=Europe/Berlin, timezone needs schedule",
         "expected_every=1d&grace=3600&fail_after=0, 'got \"3600\"; fail_after: expected'",
-        "expected_every=1d&run_labels=%5B%5D, run_labels: expected",
+        "expected_every=1d&run_labels=job, run_labels: expected",
         "expected_every=1d&schedule=H+2+*+*+*, Jenkins",
         "expected_every=9d&schedule=daily, expected_every is ignored"
     })

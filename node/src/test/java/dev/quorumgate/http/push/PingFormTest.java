@@ -8,12 +8,14 @@ import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.state.rules.Permissions;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.time.Instant;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: {@code curl -d} works without {@code -G}, and a run's output is never mistaken for parameters. */
 class PingFormTest {
@@ -92,6 +94,14 @@ class PingFormTest {
     void formGetsSameWarningsAsQuery() throws IOException {
         assertThat(ping("1M", "/shard/1/0", "run_labels=shart")).contains("run_labels names no label");
         assertThat(ping("1M", "/0", "grace=soon")).contains("warning: grace: expected a duration");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void formFromFileMayHaveByteOrderMark(Charset encoding) throws IOException {
+        scene.backdate("1M").request("POST", "/ping/job/a", "\uFEFFexit_code=4\r\n".getBytes(encoding), FORM);
+
+        assertThat(scene.jobStates()).containsExactly("a failing, exit_code: exit code 4");
     }
 
     @Test

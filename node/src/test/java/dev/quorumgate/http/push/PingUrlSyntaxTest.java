@@ -294,6 +294,7 @@ class PingUrlSyntaxTest {
         assertThat(parse("run_labels", "pod, build\r").settings().runLabels()).contains(List.of("build", "pod"));
         assertThat(parse("run_labels", "pod", "build", "pod").settings().runLabels())
                 .contains(List.of("build", "pod"));
+        assertThat(parse("run_labels", "[ds, id]").settings().runLabels()).contains(List.of("ds", "id"));
         assertThat(parse("run_labels", "", "id").settings().runLabels()).contains(List.of("id"));
         assertThat(parse("run_labels", "").settings().runLabels()).contains(List.of());
         assertThat(parse("run_labels", "none").settings().runLabels()).contains(JobSettings.DEFAULT_RUN_LABELS);
