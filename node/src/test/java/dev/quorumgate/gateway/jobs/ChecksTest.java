@@ -398,7 +398,7 @@ class ChecksTest {
     @ParameterizedTest
     @CsvSource({
         "expect_every=1d, expected_every",
-        "expected_every=1day, 1day",
+        "expected_every=1day, expected a duration",
         "schedule=0+3+*+*+*&timezone=Berlin, Berlin"
     })
     void invalidScheduleFailsCheckUntilOneIsStated(String setting, String reason) throws IOException {
