@@ -29,7 +29,9 @@ final class OtlpProtobuf {
             return ExportMetricsServiceRequest.parseFrom(bytes);
         } catch (IOException e) {
             throw new MalformedPushException(
-                    Reason.of("the body is not an ExportMetricsServiceRequest in protobuf: %s", e.getMessage()),
+                    Reason.of(
+                            "the body is not an ExportMetricsServiceRequest in protobuf: %s",
+                            String.valueOf(e.getMessage())),
                     Reason.of(
                             "JSON needs Content-Type: application/json, and a compressed body needs Content-Encoding: gzip"));
         }
