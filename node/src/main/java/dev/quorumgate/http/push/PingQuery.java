@@ -109,12 +109,14 @@ record PingQuery(Map<String, List<String>> parameters, Optional<PingResult> resu
                         .collect(Collectors.joining("&")));
     }
 
-    /** A number in a status parameter may be the client's own data. */
-    private static boolean isClearFailure(String name, String value, PingResult result) {
-        return result.isFailure()
-                && result.isReadable()
-                && (ResultParameter.find(name).equals(Optional.of(ResultParameter.EXIT_CODE))
-                        || !PingResult.NUMBER.matcher(value.strip()).matches());
+    /** A number or a flag may be the client's own data, except in the parameters that are named after it. */
+    private static boolean isClearFailure(String name, String rawValue, PingResult result) {
+        String value = rawValue.strip();
+        ResultParameter parameter = ResultParameter.find(name).orElseThrow();
+        boolean mayBeData = PingResult.NUMBER.matcher(value).matches()
+                ? parameter != ResultParameter.EXIT_CODE
+                : value.equalsIgnoreCase("false");
+        return result.isFailure() && result.isReadable() && (!mayBeData || parameter == ResultParameter.SUCCESS);
     }
 
     /** Returns the value without an appended suffix, and adds that suffix to {@code results}. */
