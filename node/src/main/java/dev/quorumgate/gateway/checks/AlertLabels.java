@@ -46,7 +46,7 @@ public final class AlertLabels {
      *
      * @param groupingLabels the grouping labels to include in the alert
      * @param isLearned true if the alert is based on a learned interval, which may be wrong
-     * @param isInfo true if the alert should notify nobody, unless a rule sets its severity
+     * @param isInfo true if the alert is informational and sends no notification, unless a rule sets its severity
      */
     public static SortedMap<String, String> of(
             List<Label> groupingLabels, GroupingKey group, Rules rules, boolean isLearned, boolean isInfo) {

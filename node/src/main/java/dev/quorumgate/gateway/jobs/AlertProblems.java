@@ -30,7 +30,7 @@ final class AlertProblems {
      * @param checks the checks that share the alert
      * @param subject the one of them that the alert describes
      * @param beganNanos when the problem began, but no earlier than the day of its last failure
-     * @param isInfo true if the problem notifies nobody by default. It then takes no other problem's place
+     * @param isInfo true if the problem sends no notification by default. It then displaces no other problem
      */
     record Problem(Kind kind, List<CheckSummary> checks, CheckSummary subject, long beganNanos, boolean isInfo) {}
 

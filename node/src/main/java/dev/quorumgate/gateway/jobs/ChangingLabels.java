@@ -124,7 +124,7 @@ final class ChangingLabels {
                 .orElse(List.of());
     }
 
-    /** Returns whether two checks differ like a run and its rerun, or like the states of one run. Timing cannot tell. */
+    /** Returns whether two checks differ like a run and its rerun, or like the states of one run. Ignores timing. */
     private static boolean differsOnlyInRunOrState(CheckRuns check, CheckRuns other) {
         Map<String, String> own = check.check().key().labels().asMap();
         Map<String, String> others = other.check().key().labels().asMap();

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * @param cause the name of a {@link FailureCause}'s cause, or {@code flaky} or {@code overdue}
  * @param reason a human-readable sentence, which never contains run output
  * @param changingLabels the labels that seem to belong in {@code run_labels}, or an empty list
- * @param rank the alert's position among its job's alerts; those that notify nobody rank behind all jobs' others
+ * @param rank the alert's position among its job's alerts; informational alerts rank after all others, in any job
  */
 public record JobAlert(
         long id,

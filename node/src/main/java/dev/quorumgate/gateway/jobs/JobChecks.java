@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * All checks of a job. Each has a {@link CheckSummary}, which a large job takes from the cache. Only the checks that
- * somebody {@linkplain #open opens} are evaluated in full. Not thread-safe.
+ * a caller {@linkplain #open opens} are evaluated in full. Not thread-safe.
  */
 final class JobChecks {
     /** The number of checks up to which evaluating all is cheaper than caching their summaries. */

@@ -25,8 +25,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the jobs of a state view, and spares those that cannot have a problem their evaluation, which takes five times
- * as long. It only rules problems out: a job about which it is in doubt is evaluated. Not thread-safe.
+ * Finds the jobs of a state view, and skips the evaluation of those that cannot have a problem, because it takes five
+ * times as long as the scan. A job that might have a problem is always evaluated. Not thread-safe.
  */
 final class JobScanner {
     /** Receives each scanned job. The state is null if the job may have a problem. */

@@ -4,8 +4,8 @@ import dev.quorumgate.gateway.jobs.model.FailureCause;
 import java.util.Optional;
 
 /**
- * Explains to users why a check is in its state, and what will clear the state. The messages
- * contain no timestamps, because the web UI shows those in local time.
+ * Explains to users why a check is in its state, and what will clear the state. The messages contain no
+ * timestamps, because the web UI shows those in local time.
  */
 record StateExplanations(JobEvaluation evaluation) {
     String explainState(CheckRuns check) {

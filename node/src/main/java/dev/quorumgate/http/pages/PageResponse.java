@@ -105,6 +105,6 @@ final class PageResponse {
                 PageRenderer.renderNotFound(
                         layout,
                         "Not available yet",
-                        "This node is not up to date, so it cannot tell whether this " + noun + " exists."));
+                        "This node is not up to date, so it cannot determine whether this " + noun + " exists."));
     }
 }

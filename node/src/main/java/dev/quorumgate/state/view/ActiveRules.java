@@ -238,7 +238,7 @@ public record ActiveRules(
         return aboutRule(position, rule + " " + document.list().get(position).selector(), "shared " + rule);
     }
 
-    /** A rule's selector and usage tell of all groups that it matches. */
+    /** A rule's selector and usage reveal information about all groups that it matches. */
     private Reason aboutRule(int position, String text, String substitute) {
         return Reason.of(new Reason.Part(
                 Reason.Audience.RULE, document.list().get(position).selector().toString(), text, substitute));

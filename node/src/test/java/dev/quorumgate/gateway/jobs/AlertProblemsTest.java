@@ -19,7 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Verifies which problems of a job notify somebody. */
+/** Verifies which problems of a job send notifications. */
 class AlertProblemsTest {
     private final TestReplica replica = new TestReplica();
 

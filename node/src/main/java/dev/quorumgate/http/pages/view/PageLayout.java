@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param baseUrl this node's user-facing base URL, without a trailing slash
  * @param prometheusUrl the Prometheus URL, or empty if none is configured
  * @param now the time at which the page is rendered
- * @param isUpToDate false if the node may lack data, so that the page cannot tell that something does not exist
+ * @param isUpToDate false if the node may lack data, in which case the page must not report an item as missing
  * @param isAuthenticated true if the request had credentials, in which case commands copied from the page need them too
  * @param canLogIn true if the node has passwords, but has admitted the user without one
  */
