@@ -34,5 +34,6 @@ metadata:
   {{- end }}
 data:
   quorumgate.json: {{ $.Files.Get "dashboard.json" | fromJson | toRawJson | toRawJson }}
+  quorumgate-jobs.json: {{ $.Files.Get "jobs-dashboard.json" | fromJson | toRawJson | toRawJson }}
 {{- end }}
 {{- end }}
