@@ -225,6 +225,8 @@
           <include>docker/prometheus.yml</include>
           <include>docker/monitoring/alerts.yml</include>
           <include>docker/monitoring/dashboard.json</include>
+          <include>docker/monitoring/jobs-dashboard.json</include>
+          <include>docker/package/quorumgate-run</include>
           <include>docker/systemd/quorumgate.service</include>
           <include>proto/src/main/proto/quorumgate/admin/v1/admin.proto</include>
         </includes>

@@ -315,7 +315,7 @@ groups:
         keep_firing_for: 3m
         labels: {severity: '{{ or $labels.severity "warning" }}'}
         annotations:
-          summary: The job {{ $labels.pushed_job }} is overdue{{ with $labels.instance }} on {{ . }}{{ end }}{{ if eq $labels.schedule_origin "learned" }}, based on its learned interval{{ end }}.
+          summary: The job {{ or $labels.display_name $labels.pushed_job }} is overdue{{ with $labels.instance }} on {{ . }}{{ end }}{{ if eq $labels.schedule_origin "learned" }}, based on its learned interval{{ end }}.
           description: '{{ range printf "topk(1, quorumgate_job_problem_time_seconds{job=%q, problem_id=%q})" $labels.job $labels.problem_id | query }}{{ .Labels.reason }}{{ else }}No details, because Prometheus could not scrape Quorumgate.{{ end }}'
           job_url: '{{ printf "quorumgate_web_info{job=%q} or on () quorumgate_docs:info" $labels.job | query | first | label "url" }}/job?name={{ $labels.pushed_job | urlquery }}'
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateJobOverdue.md'
@@ -335,7 +335,7 @@ groups:
         keep_firing_for: 3m
         labels: {severity: '{{ or $labels.severity "warning" }}'}
         annotations:
-          summary: The job {{ $labels.pushed_job }} is failing{{ with $labels.instance }} on {{ . }}{{ end }}.
+          summary: The job {{ or $labels.display_name $labels.pushed_job }} is failing{{ with $labels.instance }} on {{ . }}{{ end }}.
           description: '{{ range printf "topk(1, quorumgate_job_problem_time_seconds{job=%q, problem_id=%q})" $labels.job $labels.problem_id | query }}{{ .Labels.reason }}{{ else }}No details, because Prometheus could not scrape Quorumgate.{{ end }}'
           job_url: '{{ printf "quorumgate_web_info{job=%q} or on () quorumgate_docs:info" $labels.job | query | first | label "url" }}/job?name={{ $labels.pushed_job | urlquery }}'
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateJobFailing.md'

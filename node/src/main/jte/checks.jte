@@ -2,6 +2,7 @@
 @import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.GroupsPage
 @import dev.quorumgate.http.pages.view.JobPage
+@import dev.quorumgate.http.pages.view.Units
 @param PageLayout frame
 @param JobPage page
 !{var job = page.row().job();}
@@ -23,6 +24,7 @@
 <td class="mood">@template.state(next = row.nextRun())</td>
 <td class="why">
 @if(row.nextRun().isOverdueByLearnedInterval())<span class="tag">learned</span> @endif
+@if(check.pause().isPresent() && !row.isPausedWithJob())@template.pause(frame = frame, pause = check.pause().get())@endif
 @if(check.flapping().isPresent())<span class="tag warning">flaky</span> <span class="warn">${check.flapping().get().reason()}.</span> @endif
 @if(check.failure().isPresent())
 @template.cause(frame = frame, fault = check.failure().get(), known = check.checkKey().labels(), knownNanos = check.lastRunNanos())
@@ -31,10 +33,11 @@
 @if(check.runningSince().isPresent())
 <span>Running; it started @template.time(frame = frame, time = check.runningSince().get()).</span>
 @endif
+@if(check.usualDuration().isPresent())<span class="muted usual">Usually takes ${Units.formatDuration(check.usualDuration().get())}.</span>@endif
 </td>
 @template.runcells(frame = frame, strip = row.timeline(), lastRunNanos = check.lastRunNanos(), next = row.nextRun())
 @if(hasSeveral)
-<td class="end">@if(row.hasDataToRetire() && frame.canDelete(check.lastGroup()))<button type="button" class="quiet danger" data-script hidden data-retire="${row.retireUrl()}" aria-label="Retire ${row.title()}">Retire…</button>@endif</td>
+<td class="end">@if(frame.canDelete(check.lastGroup()) && !row.isPausedWithJob())@if(check.pause().isPresent())<button type="button" class="quiet" data-script hidden data-resume="${row.pauseUrl()}" aria-label="Resume ${row.title()}">Resume</button>@else<button type="button" class="quiet" data-script hidden data-pause="${row.pauseUrl()}" aria-label="Pause ${row.title()}">Pause…</button>@endif @endif@if(row.hasDataToRetire() && frame.canDelete(check.lastGroup()))<button type="button" class="quiet danger" data-script hidden data-retire="${row.retireUrl()}" aria-label="Retire ${row.title()}">Retire…</button>@endif</td>
 @endif
 </tr>
 @endfor

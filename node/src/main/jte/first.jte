@@ -8,12 +8,12 @@
 !{var scheme = base.startsWith("https:") ? "https" : "http";}
 <section class="first" id="first">
 <h1>No metrics yet</h1>
-<p>Push a metric and it will show up here within seconds. Deleted groups are in the <a href="trash">trash</a>.</p>
+<p>Run a job or push a metric, and it will show up here within seconds. Deleted groups are in the <a href="trash">trash</a>.</p>
+<h2>Watch a job</h2>
+@template.copyable(base = frame.baseUrl(), text = frame.curlCommandPrefix() + " -fsSO " + base + "/quorumgate-run && chmod +x quorumgate-run\n./quorumgate-run backup --url " + base + " --every 1d -- echo done", what = "the commands that install and try the wrapper")
+<p><a href="docs?page=docs/jobs.md#wrap-a-job">quorumgate-run</a> reports the start, the result and the output of the command after <code>--</code>. Set <code>--every</code> to the job's interval. To be notified when a run fails or is missed, <a href="docs?page=docs/alerts.md">set up alerts</a>.@if(frame.isAuthenticated()) It reads its password from <a href="docs?page=docs/jobs.md#with-tls-and-a-password"><code>/etc/quorumgate-run.conf</code></a>.@endif</p>
 <h2>From a shell</h2>
 @template.copyable(base = frame.baseUrl(), text = "echo \"some_metric 3.14\" | " + frame.curlCommandPrefix() + " --data-binary @- " + base + "/metrics/job/some_job", what = "the curl command")
-<h2>From a cron job</h2>
-@template.copyable(base = frame.baseUrl(), text = "backup.sh; " + frame.buildPingCommand("/job/backup", "expected_every=1d"), what = "the cron line")
-<p>Set <code>expected_every</code> to the job's interval. To be notified when a run fails or is missed, <a href="docs?page=docs/alerts.md">set up alerts</a>.</p>
 @template.credentials(frame = frame)
 <h2>Scrape with Prometheus</h2>
 @template.copyable(base = frame.baseUrl(), text = "scrape_configs:\n  - job_name: quorumgate\n    scrape_interval: 15s\n    honor_labels: true\n    scheme: " + scheme + "\n    metrics_path: " + prefix + telemetryPath + "\n    static_configs:\n      - targets: [\"" + address + "\"]", what = "the scrape configuration")

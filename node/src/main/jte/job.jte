@@ -11,6 +11,12 @@
 <h1>${page.row().name()} @template.state(next = page.row().nextRun())</h1>
 <p class="actions"><a href="${Links.buildUrl("groups", "q", Links.jobSearchTerm(job.name()))}">${DisplayFormat.formatCount(job.groupCount(), "group")}</a>
 <a href="${Links.buildUrl("refused", "q", Links.jobSearchTerm(job.name()))}">Refused pushes</a>
+@if(frame.canDelete(job.checks().get(0).lastGroup()))
+@if(job.pausedCheckCount() > 0)
+<button type="button" data-script hidden data-resume="${page.resumeUrl()}">Resume this job</button>
+@endif
+<button type="button" data-script hidden data-pause="${page.pauseUrl()}">Pause this job…</button>
+@endif
 @if(page.canRetire())
 <button type="button" class="danger" data-script hidden data-retire="${page.retireUrl()}">Retire this job…</button>
 @elseif(page.isOnlyInRules())
@@ -18,10 +24,19 @@
 @endif
 </p>
 </div>
+@if(!job.displayName().isEmpty())
+<p class="muted mono" data-key="name">job=${DisplayFormat.truncate(job.name(), 200)}</p>
+@endif
+@if(page.rejection().isPresent())
+@template.rejection(frame = frame, push = page.rejection().get())
+@endif
 @if(page.primaryCheck().isPresent())
 !{var check = page.primaryCheck().get().check();}
 <div class="notice verdict ${(page.selectedCheck().isPresent() ? check.state() : job.state()).lowerCaseName()}" data-key="verdict">
 <p>@if(page.hasMultipleChecks() && (page.selectedCheck().isPresent() || page.primaryCheck().get().hasProblem()))<strong>${page.primaryCheck().get().title()}:</strong> @endif${page.selectedCheck().isPresent() ? check.explanation() : job.explanation()} <a href="docs?page=docs/reference/job-states.md">About states</a></p>
+@if(check.pause().isPresent())
+<p data-key="pause">@template.pause(frame = frame, pause = check.pause().get())</p>
+@endif
 @if(check.failure().isPresent())
 <div data-key="cause">@template.cause(frame = frame, fault = check.failure().get(), known = check.checkKey().labels(), isComplete = true)</div>
 @if(!check.failure().get().output().isEmpty())
@@ -40,6 +55,7 @@
 <p class="notice warning" data-key="${warned.warning().kind()}"><strong>Warning,</strong> @template.time(frame = frame, time = DisplayFormat.toInstant(warned.timeNanos())): ${warned.warning().formatMessage()}.</p>
 @endfor
 @template.checks(frame = frame, page = page)
+@template.failures(page = page)
 <div class="beside" data-key="details">
 @template.jobruns(frame = frame, page = page)
 @if(page.primaryCheck().isPresent())

@@ -12,6 +12,10 @@
 @if(row.nextRun().isOverdueByLearnedInterval())<span class="tag">learned</span> @endif
 @if(job.failingCheckCount() > 1)<span class="tag error">${DisplayFormat.formatCount(job.failingCheckCount())} checks</span> @endif
 @if(!job.warnings().isEmpty())<span class="tag warning">warning</span> @endif
+@if(job.pause().isPresent())
+@template.pause(frame = frame, pause = job.pause().get())
+@elseif(job.pausedCheckCount() > 0)<span class="tag">${DisplayFormat.formatCount(job.pausedCheckCount())} paused</span>
+@endif
 @if(job.failure().isPresent())
 @template.cause(frame = frame, fault = job.failure().get(), known = row.alreadyShownLabels(), knownNanos = job.pushTimeNanos())
 @endif

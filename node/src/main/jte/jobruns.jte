@@ -41,7 +41,4 @@
 </tbody>
 </table>
 @endif
-@if(page.findOlderFailureOutput().isPresent())
-<details class="more" data-key="output"><summary>Output of the last failure, @template.time(frame = frame, time = DisplayFormat.toInstant(page.findOlderFailureOutput().get().timeNanos()))</summary>@template.output(text = page.findOlderFailureOutput().get().output())</details>
-@endif
 </section>

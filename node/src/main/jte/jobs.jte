@@ -16,12 +16,12 @@
 <nav class="states" aria-label="Filter by state">
 <a class="state" href="${page.stateFilterUrl(Optional.empty())}" aria-current="${page.state().isEmpty() ? "true" : null}">all</a>
 @for(var count : page.counts().entrySet())
-<a class="state ${count.getValue() > 0 ? count.getKey().lowerCaseName() : ""}" href="${page.stateFilterUrl(Optional.of(count.getKey()))}" aria-current="${page.state().orElse(null) == count.getKey() ? "true" : null}">${DisplayFormat.formatCount(count.getValue())} ${count.getKey().lowerCaseName()}</a>
+<a class="state ${count.getValue() > 0 ? count.getKey().lowerCaseName() : ""}" href="${page.stateFilterUrl(Optional.of(count.getKey()))}" aria-current="${page.state().orElse(null) == count.getKey() ? "true" : null}">${DisplayFormat.formatCount(count.getValue())} ${JobsPage.describe(count.getKey())}</a>
 @endfor
 </nav>
 </div>
 @if(page.rows().isEmpty())
-<div class="empty"><p>@if(!frame.isUpToDate())No jobs to show, but this node is not up to date.@elseif(page.jobCount() == 0 && !page.search().isEmpty())No jobs match “${DisplayFormat.truncate(page.search(), 200)}”.@elseif(page.state().isPresent())No ${page.search().isEmpty() ? "job" : "matching job"} is ${page.state().get().lowerCaseName()}.@else There are no jobs.@endif</p></div>
+<div class="empty"><p>@if(!frame.isUpToDate())No jobs to show, but this node is not up to date.@elseif(page.jobCount() == 0 && !page.search().isEmpty())No jobs match “${DisplayFormat.truncate(page.search(), 200)}”.@elseif(page.state().isPresent())No ${page.search().isEmpty() ? "job" : "matching job"} is ${JobsPage.describe(page.state().get())}.@else There are no jobs.@endif</p></div>
 @else
 @template.jobtable(frame = frame, rows = page.rows(), page = page)
 @template.paging(paging = page.paging(), address = page.pagingBaseUrl())

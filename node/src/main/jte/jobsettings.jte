@@ -24,10 +24,13 @@
 !{var stated = subject.check().pingSettings().get();}
 <p class="note" data-key="description">A ping@if(!stated.source().isEmpty()) from <code>${stated.source()}</code>@endif set <code>${String.join(", ", RuleKey.describe(stated.settings()))}</code>, @template.time(frame = frame, time = DisplayFormat.toInstant(stated.sinceNanos())). Rules take precedence. A ping with <code>schedule=none${stated.settings().runLabels().isPresent() ? "&run_labels=none" : ""}</code> removes these settings.</p>
 @endif
+@if(subject.retireHostUrl().isPresent() && subject.hasDataToRetire() && frame.canDelete(subject.check().lastGroup()))
+<p data-key="host"><button type="button" class="quiet danger" data-script hidden data-retire-host="${subject.retireHostUrl().get()}">Retire this host in all jobs…</button></p>
+@endif
 <h2>Report a run</h2>
 @if(ping.isPresent())
 @template.copyable(base = frame.baseUrl(), text = ping.get(), what = "the command that reports a run")
-<p class="note">Put this line right after the job's command.@if(subject.check().pingSettings().isEmpty() && next.expectation().flatMap(known -> known.ruleNumber()).isEmpty()) To be notified of missed runs, add the job's interval to the URL, as in <code>?expected_every=1d</code>.@endif@if(ping.get().contains("{RUN_ID")) Set <code>RUN_ID</code> to the run's ID or date, shown as * in the check's labels.@endif@if(ping.get().contains("%")) In a crontab, <code>%</code> is a special character, so put the line in a script.@endif <a href="docs?page=docs/jobs.md#report-a-run-with-curl">Report the duration and the output too</a></p>
+<p class="note">Put this line right after the job's command.@if(subject.check().pingSettings().isEmpty() && next.expectation().flatMap(known -> known.ruleNumber()).isEmpty()) To be notified of missed runs, add the job's interval to the URL, as in <code>?expected_every=1d</code>.@endif@if(ping.get().contains("{RUN_ID")) Set <code>RUN_ID</code> to the run's ID or date, shown as * in the check's labels.@endif@if(ping.get().contains("%")) In a crontab, <code>%</code> is a special character, so put the line in a script.@endif <a href="docs?page=docs/jobs.md#wrap-a-job">quorumgate-run also reports the duration and the output</a></p>
 @template.credentials(frame = frame)
 @else
 <p class="note">This check cannot be addressed by URL: its label names need --push.enable-utf8-names.</p>

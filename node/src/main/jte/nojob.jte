@@ -4,7 +4,11 @@
 @import dev.quorumgate.http.pages.view.Links
 @param PageLayout frame
 @param String name
+@param java.util.Optional<dev.quorumgate.cluster.model.RefusedPush> rejection
 @template.layout(frame = frame, title = "No such job", content = @`
+@if(rejection.isPresent())
+@template.rejection(frame = frame, push = rejection.get())
+@endif
 <div class="empty">
 <h1>No such job</h1>
 @if(name.isEmpty())

@@ -15,6 +15,7 @@ export function showToast(...parts) {
 /**
  * Asks for a confirmation, and then calls `act`. If that rejects, the dialog shows why and asks again.
  * `question` returns the current texts, and in `count` a number that the user must type, if any.
+ * Its optional `fields` are text inputs, whose values `act` receives.
  */
 export function confirmed(question, act) {
   if (document.querySelector("dialog[open]")) return;
@@ -29,6 +30,14 @@ export function confirmed(question, act) {
   const part = (selector) => dialog.querySelector(selector);
   const input = part("input");
   const sure = part(".sure");
+  const fields = (question().fields ?? []).map(({ name, label, value }) => {
+    const field = Object.assign(document.createElement("input"), { type: "text", name, value, autocomplete: "off" });
+    const caption = Object.assign(document.createElement("label"), { textContent: label });
+    caption.append(field);
+    part(".mistake").before(caption);
+    return field;
+  });
+  sure.classList.toggle("danger", !fields.length);
   const ask = () => {
     const { action, subject, text, count } = question();
     part("h2").textContent = `${action}?`;
@@ -40,7 +49,7 @@ export function confirmed(question, act) {
     input.value = "";
     input.oninput = () => (sure.disabled = count !== undefined && input.value.trim() !== String(count));
     input.oninput();
-    (count === undefined ? part('[value="no"]') : input).focus();
+    (fields[0] ?? (count === undefined ? part('[value="no"]') : input)).focus();
   };
   // The dialog may open under the pointer, between the two clicks of a double click.
   dialog.addEventListener("click", (event) => {
@@ -54,7 +63,7 @@ export function confirmed(question, act) {
     sure.disabled = true;
     part(".mistake").textContent = "";
     try {
-      const message = await act();
+      const message = await act(new FormData(part("form")));
       dialog.close();
       showToast(...message);
     } catch (failure) {

@@ -1,4 +1,4 @@
-// Refreshes pages, opens groups in place, deletes, retires, restores, copies, and changes the colours.
+// Refreshes pages, opens groups in place, deletes, pauses, retires, restores, copies, and changes the colours.
 // The server creates all content. This script only requests a page again and applies what has changed.
 
 import { morph } from "./morph.js";
@@ -320,7 +320,7 @@ const refreshOpened = (hasChanged) =>
 
 // ---- Deleting and restoring
 
-/** Sends a change, shows its effect, and returns the answer. `done` is "deleted", "retired" or "restored". */
+/** Sends a change, shows its effect, and returns the answer. `done` is "deleted", "paused", "resumed", "retired" or "restored". */
 async function change(method, address, done) {
   // Without a leader, the node would hold the request until it times out. Any page shows that at once, and this one needs no admin right.
   const { page } = await fetched("docs").catch((failure) => {
@@ -387,27 +387,48 @@ function deleteAll(button) {
 }
 
 async function retire(button) {
-  const address = button.dataset.retire;
+  const address = button.dataset.retire ?? button.dataset.retireHost;
   const parameters = new URL(at(address)).searchParams;
-  const what = parameters.has("check") ? "check" : "job";
-  const subject = parameters.get("check") ?? parameters.get("job");
+  const what = parameters.has("match") ? "host" : parameters.has("check") ? "check" : "job";
+  const subject = parameters.get("match") ?? parameters.get("check") ?? parameters.get("job");
   const text = "Its groups, runs and settings move to the trash, and its alerts resolve. It reappears if it reports another run, and remains listed if a rule expects it.";
   // One check can stand for many groups. If the dry run gets no answer, the real request shows why.
   const mine = ++dryRuns;
   const answer = await fetch(at(`${address}&dry_run=true`), { method: "POST", signal: AbortSignal.timeout(CHANGE_PATIENCE_MS) }).catch(() => null);
-  const { matching = 0, warnings: foreseen = [], detail } = (await answer?.json().catch(() => null)) ?? {};
+  const { matching = 0, groups: found = [], warnings: foreseen = [], detail } = (await answer?.json().catch(() => null)) ?? {};
   if (mine !== dryRuns) return;
   if (detail && answer.status < 500) {
     showToast(`Not retired: ${detail}`);
     return refresh(true);
   }
-  const question = { action: `Retire this ${what}`, subject, text: [matching ? `It has ${groups(matching)}.` : "", text, ...foreseen].join(" ") };
+  const jobs = what === "host" ? `, in these jobs: ${[...new Set(found.map(({ labels }) => labels.job))].join(", ")}${found.length < matching ? " and others" : ""}` : "";
+  const question = { action: `Retire this ${what}`, subject, text: [matching ? `It has ${groups(matching)}${jobs}.` : "", text, ...foreseen].join(" ") };
   confirmed(() => question, async () => {
-    const result = await change("POST", address, "retired");
+    const result = await change("POST", what === "host" && matching ? `${address}&expected_count=${matching}` : address, "retired");
     const warnings = (result.warnings ?? []).map((warning) => ` Warning: ${warning.replace(/\.?$/, ".")}`);
     const [lost, toTrash] = undo(result);
     return [`The ${what} was retired.`, ...warnings, lost, result.deletion ? undoButton(result.deletion) : toTrash];
   });
+}
+
+function pause(button) {
+  const address = button.dataset.pause;
+  const parameters = new URL(at(address)).searchParams;
+  const what = parameters.has("check") ? "check" : "job";
+  const question = {
+    action: `Pause this ${what}`,
+    subject: parameters.get("check") ?? parameters.get("job"),
+    text: "It does not alert, but its runs are still recorded. Afterwards, it is due at its next scheduled time, and a failure that no run has cleared alerts.",
+    fields: [{ name: "for", label: "Duration, such as 90m, 12h or 3d", value: "1d" }, { name: "note", label: "Note (optional)", value: "" }],
+  };
+  confirmed(() => question, async (values) => {
+    await change("POST", `${address}&${new URLSearchParams(values)}`, "paused");
+    return [`The ${what} was paused.`];
+  });
+}
+
+function resume(button) {
+  change("POST", button.dataset.resume, "resumed").then(() => showToast("The pause has ended."), (failure) => showToast(failure.message));
 }
 
 function undoButton(deletion) {
@@ -524,7 +545,9 @@ document.addEventListener("click", (event) => {
   else if (button.hasAttribute("data-delete-all")) deleteAll(button);
   else if (button.hasAttribute("data-delete-metric")) deleteMetric(button);
   else if (button.hasAttribute("data-delete-series")) deleteOneSeries(button);
-  else if (button.hasAttribute("data-retire")) retire(button);
+  else if (button.hasAttribute("data-retire") || button.hasAttribute("data-retire-host")) retire(button);
+  else if (button.hasAttribute("data-pause")) pause(button);
+  else if (button.hasAttribute("data-resume")) resume(button);
   else if (button.hasAttribute("data-restore")) restoreOne(button);
   else if (button.hasAttribute("data-restore-all")) restoreAll(button);
   else if (button.hasAttribute("data-copy")) copy(button);

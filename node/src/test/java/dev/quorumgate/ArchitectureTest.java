@@ -86,6 +86,7 @@ class ArchitectureTest {
      * preview of the rules.
      */
     private static final Set<String> UNRESTRICTED_FACTORIES = Set.of(
+            "Pauses.filterByJob",
             "StateView.withAppliedIndex",
             "StateView.filterByPermission",
             "StateView.previewRules",

@@ -58,7 +58,6 @@ import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.delete.DeletionService;
-import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.push.MemoryBudget;
 import dev.quorumgate.gateway.push.PushMonitor;
 import dev.quorumgate.gateway.push.PushService;
@@ -70,6 +69,7 @@ import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.LastBackup;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
+import dev.quorumgate.gateway.telemetry.RecentRefusals;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.http.NodeApi;
@@ -317,7 +317,7 @@ final class NodeAssembly implements Closeable {
         HostDiagnosticsCollector diagnostics =
                 new HostDiagnosticsCollector(config, webConfig, schedule, healthState.heapUsage());
 
-        NodeMetrics metrics = createMetrics(storage.identity(), node, alarms, lastBackup);
+        NodeMetrics metrics = createMetrics(storage.identity(), node, admin, alarms, lastBackup);
         metrics.registerMemberHealthMetrics(
                 () -> node.isLeader() ? Optional.of(admin.recentReports()) : Optional.empty());
         metrics.registerBackupStatus(() -> schedule.map(ScheduledBackups::status));
@@ -602,7 +602,7 @@ final class NodeAssembly implements Closeable {
     }
 
     private NodeMetrics createMetrics(
-            DataDirectory.Identity identity, RaftNode node, NodeAlarms alarms, LastBackup lastBackup) {
+            DataDirectory.Identity identity, RaftNode node, NodeAdmin admin, NodeAlarms alarms, LastBackup lastBackup) {
         NodeMetrics metrics = new NodeMetrics(
                 build, config.cluster().isStandalone() ? Optional.empty() : Optional.of(identity.node()));
         metrics.registerReplicationMetrics(node::status, node::statistics);
@@ -617,7 +617,9 @@ final class NodeAssembly implements Closeable {
                         .bytesMax());
         metrics.registerLastBackupTime(lastBackup);
         metrics.registerDroppedLogLines(Logging::droppedLines);
-        metrics.registerJobMetrics(() -> JobProblems.of(new GuardedReader(node).latestView(), Instant.now()));
+        metrics.registerJobMetrics(
+                new GuardedReader(node)::latestView,
+                new RecentRefusals(identity.node(), refusals, admin::collectReports));
         return metrics;
     }
 

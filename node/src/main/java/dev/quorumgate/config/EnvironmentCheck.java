@@ -27,6 +27,8 @@ final class EnvironmentCheck {
             "QUORUMGATE_TLS_CERT_FILE",
             "QUORUMGATE_TLS_KEY_FILE",
             "QUORUMGATE_TLS_CA_FILE",
+            "QUORUMGATE_URL",
+            "QUORUMGATE_RUN_CONFIG",
             "QUORUMGATE_CACHE",
             "QUORUMGATE_PEERS_SUITES");
 

@@ -261,6 +261,8 @@ public final class NodeApi {
         }
         routes.get("/api/v2/jobs", jobs::listJobs, HandlerLabel.of("api/v2/jobs"));
         routes.post("/api/v2/jobs/retire", jobs::retire, HandlerLabel.of("api/v2/retire"), SAME_SITE);
+        routes.post("/api/v2/jobs/pause", jobs::pause, HandlerLabel.of("api/v2/pause"), SAME_SITE);
+        routes.post("/api/v2/jobs/resume", jobs::resume, HandlerLabel.of("api/v2/resume"), SAME_SITE);
         routes.get("/api/v2/refused-pushes", jobs::listRefusedPushes, HandlerLabel.of("api/v2/refused-pushes"));
         routes.get("/api/v2/trash", trash::listDeletions, HandlerLabel.of("api/v2/trash"));
         routes.post("/api/v2/trash/restore", trash::restore, HandlerLabel.of("api/v2/restore"), SAME_SITE);
@@ -327,6 +329,7 @@ public final class NodeApi {
         routes.get("/docs", pages::serveManualPage, HandlerLabel.of("docs"));
         routes.get("/cluster", pages::serveClusterPage, HandlerLabel.of("cluster"), CLUSTER_STATUS);
         routes.get("/status", pages::serveStatusPage, HandlerLabel.of("status"), ADMIN);
+        routes.get("/quorumgate-run", PageAsset.loadWrapper(), HandlerLabel.of("static"));
         PageAsset.loadAll().forEach((name, asset) -> routes.get("/static/" + name, asset, HandlerLabel.of("static")));
     }
 }

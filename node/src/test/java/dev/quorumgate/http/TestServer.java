@@ -20,7 +20,6 @@ import dev.quorumgate.config.AllowedOrigins;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.delete.DeletionService;
-import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.push.MemoryBudget;
 import dev.quorumgate.gateway.push.PushMonitor;
 import dev.quorumgate.gateway.push.PushService;
@@ -32,6 +31,7 @@ import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.gateway.telemetry.Readiness;
+import dev.quorumgate.gateway.telemetry.RecentRefusals;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.http.otlp.OtlpGrpcServer;
 import dev.quorumgate.http.server.HttpServer;
@@ -54,6 +54,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -121,7 +122,7 @@ public final class TestServer implements AutoCloseable {
         }
         BuildInfo build = new BuildInfo("test");
         metrics = new NodeMetrics(build, builder.instance);
-        metrics.registerJobMetrics(() -> JobProblems.of(log.latestView(), Instant.now()));
+        metrics.registerJobMetrics(log::latestView, new RecentRefusals(NODE, refusals, CompletableFuture::new));
         memory = new MemoryBudget(builder.bodyMemory, 2 * builder.bodyMemory);
         CommandAppender appender = new CommandAppender(log, builder.pauseDetector, builder.lateThreshold);
         NodeConfig.Push push = new NodeConfig.Push(
@@ -455,6 +456,12 @@ public final class TestServer implements AutoCloseable {
         public TestServer start() throws IOException {
             return new TestServer(this);
         }
+    }
+
+    /** Returns the header for {@code USER:PASSWORD}. */
+    public static String authHeader(String credentials) {
+        return "Authorization: Basic "
+                + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
     }
 
     public static Builder builder() {

@@ -10,14 +10,15 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import dev.quorumgate.clustertests.harness.shipped.Wrapper;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,12 +59,13 @@ class PushingPageTest {
     @ValueSource(ints = {0, 3})
     void cronJobExampleReportsMetricsAndExitCode(int code, @TempDir Path directory) throws Exception {
         Path job = Files.writeString(
-                directory.resolve("backup.sh"), "#!/bin/sh\necho backup_bytes 7 >\"$1\"\nexit " + code);
+                directory.resolve("backup.sh"),
+                "#!/bin/sh\necho backup_bytes 7 >\"$QUORUMGATE_METRICS\"\nexit " + code);
         Files.setPosixFilePermissions(job, PosixFilePermissions.fromString("rwx------"));
 
         Shell.Result result = Shell.run(
-                readCronJobCommand(),
-                Map.of("PATH", directory + ":" + System.getenv("PATH"), "TMPDIR", directory.toString()),
+                Stream.concat(Stream.of("env"), readCronJobCommand().stream()).toList(),
+                Wrapper.environment("", directory),
                 "");
 
         assertThat(result.exitCode()).as(result.output()).isEqualTo(code);

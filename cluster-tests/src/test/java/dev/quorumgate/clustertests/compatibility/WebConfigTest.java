@@ -129,6 +129,7 @@ class WebConfigTest {
                 Files.readString(Build.root().resolve("docs/jobs.md"))
                         .split("# With TLS and a password\n", 2)[1]
                         .split("```(text)?\n", 3)[1]
+                        .replaceFirst("url = .*\n", "")
                         .replace("/etc/ssl/gateway-ca.crt", certificates.ca().toString()));
         URI url = URI.create("https://" + node.address().http());
         List<String> ping = List.of("curl", "-fsS", "-K", curlFile.toString(), url + "/ping/job/backup/3");

@@ -613,7 +613,8 @@ class SystemdServiceTest {
                         + " && { [ -d /opt/quorumgate/jre ] || sudo apt install default-jre-headless; }");
         new Procedure(machines, SYSTEMD, "Without the Debian package").runRemaining(BALANCER);
         machines.runChecked(BALANCER, "sudo systemctl enable --now quorumgate");
-        String unit = Files.readString(Build.root().resolve("docs/jobs.md")).split("```ini\n|\n```\n\nThe `-`", 3)[1];
+        machines.runChecked("host1", Guide.readCodeBlock("jobs.md", "Wrap a job", "sh"));
+        String unit = Guide.readCodeBlock("jobs.md", "systemd timers", "ini");
         machines.runChecked("host1", "sudo tee /etc/systemd/system/backup.service <<'END'\n" + unit + "\nEND");
         String job =
                 "printf '#!/bin/sh\\n%s\\n' | sudo install /dev/stdin /usr/local/bin/backup.sh; sudo systemctl start backup";

@@ -12,6 +12,7 @@ import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
+import dev.quorumgate.clustertests.harness.shipped.Wrapper;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -22,12 +23,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -51,7 +52,7 @@ class RecipesTest {
     /** A start ping may take 3 s. */
     private static final Duration START_DELAY_MAX = Duration.ofSeconds(9);
 
-    /** Each request may take 33 s, and the CronJob sends two. */
+    /** A request may take 33 s. */
     private static final Duration DURATION_MAX = Duration.ofSeconds(90);
 
     private static final int FAILURE = 3;
@@ -82,10 +83,7 @@ class RecipesTest {
             command.addAll(List.of("-c", withAddress(script, address)));
 
             Instant start = Instant.now();
-            Shell.Result result = Shell.run(
-                    command,
-                    Map.of("PATH", directory + ":" + System.getenv("PATH"), "TMPDIR", directory.toString()),
-                    "");
+            Shell.Result result = Shell.run(command, Wrapper.environment("http://" + address, directory), "");
 
             assertThat(Instant.now()).as("the end of %s", this).isBefore(start.plus(DURATION_MAX));
             assertThat(result.exitCode()).as("%s: %s", this, result.output()).isEqualTo(code);
@@ -108,18 +106,16 @@ class RecipesTest {
         List<Recipe> recipes = new ArrayList<>();
         for (String shell : List.of("sh", "bash")) {
             recipes.add(new Recipe("the cron line", List.of(shell), cronLine));
-            recipes.add(new Recipe("the script", List.of(shell), readCodeBlock("jobs.md", "sh")));
-            recipes.add(new Recipe("the script", List.of(shell, "-e"), readCodeBlock("jobs.md", "sh")));
-            recipes.add(new Recipe("the ping with a schedule", List.of(shell), readCodeBlock("schedules.md", "sh")));
-            recipes.add(
-                    new Recipe("the ping with a schedule", List.of(shell, "-e"), readCodeBlock("schedules.md", "sh")));
+            recipes.add(new Recipe("the line with a schedule", List.of(shell), readCodeBlock("schedules.md", "sh")));
+
             recipes.add(new Recipe("the CronJob", List.of(shell), readCronJobScript()));
             recipes.add(new Recipe(
                     "the line of the README",
                     List.of(shell),
-                    findFirstLine("../README.md", line -> line.contains("/ping/"))
-                            .replace("sleep 1;", "backup.sh;")));
-            recipes.add(new Recipe("the line of the API", List.of(shell), findBackupCommand("reference/http-api.md")));
+                    findFirstLine("../README.md", line -> line.contains("-- sleep 1"))
+                            .replace("docker/package/", "")
+                            .replace("sleep 1", "backup.sh")));
+            recipes.add(new Recipe("the curl line", List.of(shell), findBackupCommand("jobs.md")));
         }
         return recipes;
     }
@@ -188,46 +184,6 @@ class RecipesTest {
         }
     }
 
-    /**
-     * The test values come from the table in systemd.exec(5). The second row is a job with {@code SuccessExitStatus=3}.
-     */
-    @ParameterizedTest(name = "{0} with the status ''{1}''")
-    @CsvSource({
-        "success, 0, 0",
-        "success, 3, 0",
-        "exit-code, 3, 3",
-        "signal, KILL, 137",
-        "signal, RTMIN+1, 1",
-        "core-dump, SEGV, 139",
-        "timeout, TERM, 143",
-        "timeout, 0, 1",
-        "oom-kill, 0, 1",
-        "resources, '', 1"
-    })
-    void systemdUnitReportsServiceResultAsExitCode(String result, String status, int reported) throws Exception {
-        String script = readCodeBlock("jobs.md", "ini")
-                .split("ExecStopPost=-sh -c '|'\n", -1)[1]
-                .replace("\\\n", " ")
-                .replace("$$", "$");
-        retire("backup");
-
-        Shell.Result ping = Shell.run(
-                List.of("sh", "-c", script),
-                Map.of(
-                        "PING",
-                        node.url() + "/ping/job/backup/instance/db-1",
-                        "INVOCATION_ID",
-                        result + "-" + reported + "-" + status.hashCode(),
-                        "SERVICE_RESULT",
-                        result,
-                        "EXIT_STATUS",
-                        status),
-                "");
-
-        assertThat(ping.output()).isEmpty();
-        assertThat(reportedExitCodes("backup")).containsExactly(reported);
-    }
-
     @ParameterizedTest(name = "{1} in {0}")
     @CsvSource({
         "${{ job.status }}, success, 0",
@@ -284,7 +240,9 @@ class RecipesTest {
             spec = spec.getAsJsonObject(key);
         }
         JsonObject container = spec.getAsJsonArray("containers").get(0).getAsJsonObject();
-        return container.getAsJsonArray("command").get(2).getAsString();
+        return container.getAsJsonArray("command").asList().stream()
+                .map(word -> "'" + word.getAsString() + "'")
+                .collect(Collectors.joining(" "));
     }
 
     private static String findBackupCommand(String page) throws IOException {

@@ -22,6 +22,7 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.shipped.AlertRules;
 import dev.quorumgate.clustertests.harness.shipped.Guide;
+import dev.quorumgate.clustertests.harness.shipped.Wrapper;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -107,7 +108,7 @@ class TeamAlertsTest {
                 () -> assertThat(notifications)
                         .containsOnlyKeys(
                                 "/payments The job dump is failing on db-1. exit code 113 on {instance=\"db-1\",team=\"payments\"}",
-                                "/payments The job dump is failing on db-2. exit code 137 on {instance=\"db-2\",team=\"payments\"}",
+                                "/payments The job dump is failing on db-2. exit code 137 (SIGKILL) on {instance=\"db-2\",team=\"payments\"}",
                                 "/payments The job billing is overdue. a run was due at TIME on {team=\"payments\"}",
                                 "/search The job dump is failing on db-3. exit code 114 on {instance=\"db-3\",team=\"search\"}",
                                 "/search The job index is overdue. a run was due at TIME"));
@@ -344,21 +345,19 @@ class TeamAlertsTest {
         startPrometheus(run, cluster, startAlertmanager(run, startWebhook(run)));
         Map<String, String> sources = Map.of(
                 "readme", Files.readString(Build.root().resolve("README.md")),
-                "guide", Guide.readCodeBlock("jobs.md", "Report a run with curl", "crontab"),
+                "guide", Guide.readCodeBlock("jobs.md", "Wrap a job", "crontab"),
                 "page", gateway.get("/").text().replace("&#34;", "\""));
         List<String> expected = new ArrayList<>();
 
         for (Map.Entry<String, String> source : sources.entrySet()) {
             String job = source.getKey();
-            String ping = source.getValue()
-                    .replaceFirst("(?s).*?(code=\\$\\?; curl.*?) \\|\\| true.*", "$1")
-                    .replaceFirst("http://[^/]+", gateway.url());
-            Shell.runChecked(List.of("sh", "-c", "false; " + ping.replace("backup", job + "-fails")));
-            Shell.runChecked(List.of(
-                    "sh",
-                    "-c",
-                    "true; " + ping.replace("backup", job + "-stops").replace("=1d", "=1s&grace=1s")));
-            expected.add("/operators The job " + job + "-fails is failing. exit code 1");
+            String options = source.getValue()
+                    .replaceFirst("(?s).*?quorumgate-run backup (.*?) -- .*", "$1")
+                    .replaceFirst("http://\\S+", gateway.url());
+            Wrapper.run(gateway.url(), job + "-fails " + options, "false");
+            Wrapper.run(gateway.url(), job + "-stops " + options.replace("1d", "1s --grace 1s"), "true");
+            expected.add("/operators The job " + job + "-fails is failing. exit code 1 on {host=\""
+                    + Shell.runChecked(List.of("uname", "-n")).strip() + "\"}");
             expected.add("/operators The job " + job + "-stops is overdue. a run was due at TIME");
         }
 

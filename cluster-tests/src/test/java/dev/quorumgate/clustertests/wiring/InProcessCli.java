@@ -17,16 +17,16 @@ import java.util.stream.Stream;
  *
  * @param flags the flags to append to each command
  */
-record InProcessCli(List<String> flags) {
+public record InProcessCli(List<String> flags) {
     /** For commands that need no running node. */
-    static final InProcessCli OFFLINE = new InProcessCli(List.of());
+    public static final InProcessCli OFFLINE = new InProcessCli(List.of());
 
-    static InProcessCli of(ClusterNode node) {
+    public static InProcessCli of(ClusterNode node) {
         return new InProcessCli(List.of("--endpoints=" + node.address().admin(), "--timeout=" + Cli.TIMEOUT));
     }
 
     /** Runs a command without checking its exit code. Arguments such as paths and nodes are converted to strings. */
-    Cli.Result run(Object... arguments) {
+    public Cli.Result run(Object... arguments) {
         List<String> line = Stream.concat(Stream.of(arguments).map(String::valueOf), flags.stream())
                 .toList();
         StringWriter out = new StringWriter();
@@ -35,13 +35,13 @@ record InProcessCli(List<String> flags) {
         return new Cli.Result(exitCode, out.toString(), err.toString());
     }
 
-    Cli.Result runChecked(Object... arguments) {
+    public Cli.Result runChecked(Object... arguments) {
         Cli.Result result = run(arguments);
         assertThat(result.exitCode()).as("%s: %s", List.of(arguments), result).isZero();
         return result;
     }
 
-    void applyRules(TestRun run, String yaml) throws IOException {
+    public void applyRules(TestRun run, String yaml) throws IOException {
         runChecked(
                 "rules",
                 "apply",

@@ -21,7 +21,9 @@ import dev.quorumgate.admin.cli.group.GroupGetCommand;
 import dev.quorumgate.admin.cli.group.GroupListCommand;
 import dev.quorumgate.admin.cli.group.GroupRestoreCommand;
 import dev.quorumgate.admin.cli.group.JobListCommand;
+import dev.quorumgate.admin.cli.group.JobPauseCommand;
 import dev.quorumgate.admin.cli.group.JobRefusedCommand;
+import dev.quorumgate.admin.cli.group.JobResumeCommand;
 import dev.quorumgate.admin.cli.group.JobRetireCommand;
 import dev.quorumgate.admin.cli.group.PushCliCommand;
 import dev.quorumgate.admin.cli.group.TopCommand;
@@ -166,8 +168,13 @@ public final class Cli {
             case "job" ->
                 ParentCommand.of(
                         name,
-                        "Show which jobs are overdue or failing and why, and retire them.",
-                        List.of(new JobListCommand(), new JobRefusedCommand(), new JobRetireCommand()));
+                        "Show which jobs are overdue or failing and why, and pause or retire them.",
+                        List.of(
+                                new JobListCommand(),
+                                new JobRefusedCommand(),
+                                new JobPauseCommand(),
+                                new JobResumeCommand(),
+                                new JobRetireCommand()));
             case "group" ->
                 ParentCommand.of(
                         name,

@@ -53,6 +53,8 @@ import dev.quorumgate.proto.admin.ListRefusedPushesReply;
 import dev.quorumgate.proto.admin.ListRefusedPushesRequest;
 import dev.quorumgate.proto.admin.MemberProgress;
 import dev.quorumgate.proto.admin.MembershipReply;
+import dev.quorumgate.proto.admin.PauseJobReply;
+import dev.quorumgate.proto.admin.PauseJobRequest;
 import dev.quorumgate.proto.admin.PromoteMemberRequest;
 import dev.quorumgate.proto.admin.PushBatchReply;
 import dev.quorumgate.proto.admin.PushBatchRequest;
@@ -373,6 +375,11 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
     @Override
     public void retireJob(RetireJobRequest request, StreamObserver<RetireJobReply> observer) {
         executor.runUnary(observer, deadline -> jobs.retire(request, deadline));
+    }
+
+    @Override
+    public void pauseJob(PauseJobRequest request, StreamObserver<PauseJobReply> observer) {
+        executor.runUnary(observer, deadline -> jobs.pause(request, deadline));
     }
 
     @Override

@@ -8,6 +8,8 @@ import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.delete.DeletionService;
+import dev.quorumgate.gateway.delete.JobTarget;
+import dev.quorumgate.gateway.delete.PauseRequest;
 import dev.quorumgate.gateway.delete.Retirement;
 import dev.quorumgate.gateway.jobs.GroupingHints;
 import dev.quorumgate.gateway.jobs.JobEvaluator;
@@ -24,6 +26,8 @@ import dev.quorumgate.proto.admin.ListJobsReply;
 import dev.quorumgate.proto.admin.ListJobsRequest;
 import dev.quorumgate.proto.admin.ListRefusedPushesReply;
 import dev.quorumgate.proto.admin.ListRefusedPushesRequest;
+import dev.quorumgate.proto.admin.PauseJobReply;
+import dev.quorumgate.proto.admin.PauseJobRequest;
 import dev.quorumgate.proto.admin.RetireJobReply;
 import dev.quorumgate.proto.admin.RetireJobRequest;
 import dev.quorumgate.state.rules.Permissions;
@@ -41,7 +45,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** Handles the RPCs that list jobs, retire jobs, and list the refused pushes of all members. */
+/** Handles the RPCs that list, retire and pause jobs, and list the refused pushes of all members. */
 final class JobCalls {
     private static final int PREVIEW_GROUPS_MAX = 20;
     private static final int PAGE_BYTES = 2 << 20;
@@ -100,9 +104,10 @@ final class JobCalls {
     }
 
     RetireJobReply retire(RetireJobRequest request, CallDeadline deadline) throws Exception {
-        Retirement retirement = new Retirement(
+        Retirement retirement = Retirement.of(
                 request.getJob(),
                 request.hasCheck() ? Optional.of(request.getCheck()) : Optional.empty(),
+                request.getMatch().isEmpty() ? List.of() : List.of(request.getMatch()),
                 request.hasExpectedCount() ? OptionalLong.of(request.getExpectedCount()) : OptionalLong.empty());
         RetireJobReply.Builder reply = RetireJobReply.newBuilder();
         if (request.getDryRun()) {
@@ -124,6 +129,21 @@ final class JobCalls {
                 .setNotRestorable(result.notRestorable())
                 .setDeletion(result.deletionId().orElse(0))
                 .addAllWarnings(result.warnings())
+                .build();
+    }
+
+    PauseJobReply pause(PauseJobRequest request, CallDeadline deadline) throws Exception {
+        JobTarget target = new JobTarget(
+                request.getJob(), request.hasCheck() ? Optional.of(request.getCheck()) : Optional.empty());
+        PauseRequest pause = request.hasDuration()
+                ? PauseRequest.pause(target, request.getDuration(), request.getNote())
+                : PauseRequest.resume(target);
+        PauseRequest.Result result = deadline.await(
+                deletions.pause(OperatorIdentity.currentClient(), deadline.await(reader.readLinearizable()), pause));
+        return PauseJobReply.newBuilder()
+                .setChecks(result.checks())
+                .setUntilNanos(
+                        ChronoUnit.NANOS.between(Instant.EPOCH, result.until().orElse(Instant.EPOCH)))
                 .build();
     }
 
@@ -151,6 +171,7 @@ final class JobCalls {
     private static JobSummary toSummary(Job job) {
         JobSummary.Builder summary = JobSummary.newBuilder()
                 .setJob(job.name())
+                .setDisplayName(job.displayName())
                 .setState(job.state().lowerCaseName())
                 .setGroups(job.groupCount())
                 .setFailingGroups(job.failingCheckCount())

@@ -6,6 +6,7 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.common.text.ByteCount;
 import dev.quorumgate.state.command.TableQuota;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.view.History;
 import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
 import java.time.Instant;
@@ -68,11 +69,14 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
         usageByComponent.put(component, usedBytes);
     }
 
-    /** Registers the groups and the replicated tables (trash, OTLP senders and idempotency keys) as heap consumers. */
+    /** Registers the groups and the replicated tables as heap consumers. */
     public void registerState(Supplier<StateView> views) {
         latestView = views;
         register(
                 HeapBudgets.Component.TRASH, () -> views.get().history().trash().bytes());
+        register(
+                HeapBudgets.Component.FAILURES,
+                () -> views.get().history().failures().bytes());
         register(
                 HeapBudgets.Component.SENDERS,
                 () -> views.get().history().senders().bytes());
@@ -93,6 +97,7 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
     private long budgetOf(HeapBudgets.Component component) {
         return switch (component) {
             case TRASH -> quota.get().trashBytes();
+
             case SENDERS -> quota.get().senderBytesMax();
             case KEYS -> quota.get().keys() * HeapBudgets.KEY_BYTES;
             default -> budgets.budgetOf(component);
@@ -146,8 +151,13 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
     }
 
     private long dataBytes() {
-        TableQuota tables = latestView.get().history().usedQuota();
-        return recentStoreBytes() + tables.trashBytes() + tables.senderBytes() + tables.keys() * HeapBudgets.KEY_BYTES;
+        History history = latestView.get().history();
+        TableQuota tables = history.usedQuota();
+        return recentStoreBytes()
+                + history.failures().bytes()
+                + tables.trashBytes()
+                + tables.senderBytes()
+                + tables.keys() * HeapBudgets.KEY_BYTES;
     }
 
     private synchronized long rulesBytes() {

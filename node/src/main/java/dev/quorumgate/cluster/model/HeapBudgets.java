@@ -56,6 +56,7 @@ public record HeapBudgets(long heapBytes) {
         /** Groups that were replaced since the state was last written to RocksDB. */
         STORE_LAG("unsaved changes", 1, NO_CAP),
         TRASH("the trash", 4, NO_CAP),
+        FAILURES("the failure history", 3, NO_CAP),
         SENDERS("OTLP senders", 5, NO_CAP),
         KEYS("idempotency keys", 2, (long) IdempotencyKeys.KEYS_MAX * KEY_BYTES),
         /** Cached blocks of rendered scrape output. */
@@ -135,6 +136,9 @@ public record HeapBudgets(long heapBytes) {
     }
 
     public long budgetOf(Component component) {
+        if (component == Component.FAILURES) {
+            return new TableQuota(budgetOf(Component.TRASH), 0, 0).failureBytes();
+        }
         return Math.min(component.bytesMax, heapBytes / TOTAL_WEIGHT * component.weight);
     }
 

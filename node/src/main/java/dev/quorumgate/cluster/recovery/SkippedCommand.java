@@ -1,5 +1,6 @@
 package dev.quorumgate.cluster.recovery;
 
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
 import java.time.Instant;
@@ -64,6 +65,11 @@ public record SkippedCommand(
         @Override
         public CommandSummary visitPing(Command.Ping command) {
             return new CommandSummary("ping", List.of(command.key()), command.source());
+        }
+
+        @Override
+        public CommandSummary visitSetPauses(Command.SetPauses command) {
+            return new CommandSummary("set_pauses", List.of(GroupingKey.ofJob(command.job())), command.source());
         }
 
         @Override

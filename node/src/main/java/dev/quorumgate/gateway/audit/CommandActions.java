@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.audit;
 
+import dev.quorumgate.common.text.Quantities;
 import dev.quorumgate.gateway.audit.AuditLog.Action;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
@@ -119,5 +120,17 @@ enum CommandActions implements Command.Visitor<Optional<Action>> {
     private static String formatTruncatedList(List<?> items) {
         return items.stream().limit(LISTED_ITEMS_MAX).map(Object::toString).collect(Collectors.joining(" "))
                 + (items.size() > LISTED_ITEMS_MAX ? " and others" : "");
+    }
+
+    @Override
+    public Optional<Action> visitSetPauses(Command.SetPauses pauses) {
+        String subject = pauses.checks().isEmpty()
+                ? "job " + pauses.job()
+                : formatTruncatedList(
+                        pauses.checks().stream().map(Command.PausedCheck::key).toList());
+        return Optional.of(
+                pauses.duration().isZero()
+                        ? new Action("resume", subject)
+                        : new Action("pause", subject + " for " + Quantities.formatShortDuration(pauses.duration())));
     }
 }

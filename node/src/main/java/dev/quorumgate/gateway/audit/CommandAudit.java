@@ -66,6 +66,9 @@ public record CommandAudit(Actor actor, Command command, Executor logExecutor) {
         } else if (step instanceof Command.SetRules change && !(outcome instanceof Outcome.RulesOutdated)) {
             AuditLog.write(
                     actor, action, AuditLog.DONE, change.rules().selectors().count());
+        } else if (step instanceof Command.SetPauses pauses && outcome instanceof Outcome.Accepted) {
+            AuditLog.write(
+                    actor, action, AuditLog.DONE, Math.max(1, pauses.checks().size()));
         } else if (outcome instanceof Outcome.Restored restored) {
             AuditLog.write(actor, action, AuditLog.DONE, restored.groups());
         } else if (outcome instanceof Outcome.SeriesChanged changed && changed.series() > 0) {

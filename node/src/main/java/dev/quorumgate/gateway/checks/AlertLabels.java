@@ -9,6 +9,7 @@ import dev.quorumgate.state.rules.Rules;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Builds the labels that are used to route and silence a group's alerts, from the grouping labels and the matching
@@ -27,10 +28,22 @@ public final class AlertLabels {
     /** The grouping label by which the manual routes alerts. */
     public static final String TEAM = "team";
 
+    /** The label that people see instead of the job's name. */
+    public static final String DISPLAY_NAME = "display_name";
+
     public static final String PREFIX = "pushed_";
     private static final int GROUPING_LABELS_MAX = 20;
 
     private AlertLabels() {}
+
+    /** Returns the value that a rule or else the grouping key gives to a label, or an empty string. */
+    public static String valueOf(String name, GroupingKey group, Rules rules) {
+        return Stream.concat(rules.labelsOf(group).stream(), group.labels().stream())
+                .filter(label -> label.name().equals(name))
+                .map(label -> Utf16.truncate(label.value(), LENGTH_MAX))
+                .findFirst()
+                .orElse("");
+    }
 
     /** Returns whether a rule may set an alert label with the given name. */
     public static boolean isAllowedName(String name) {

@@ -155,6 +155,7 @@ public final class KeyPatterns {
     public static String extractBuildNumber(GroupingKey key) {
         StringBuilder numbers = new StringBuilder();
         for (Label label : key.labels()) {
+            // A name that Kubernetes has cut lacks digits, so its number would be the same for several runs.
             Matcher pod = CRON_JOB_POD.matcher(label.value().length() > LENGTH_MAX ? "" : label.value());
             if (isBuildNumber(label)) {
                 numbers.append(label.value());

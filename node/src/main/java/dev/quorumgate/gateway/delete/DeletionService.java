@@ -8,10 +8,12 @@ import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.request.Redactor;
+import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushPolicy;
 import dev.quorumgate.state.rules.Permission;
@@ -34,7 +36,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Deletes and restores groups and series, and retires jobs, for every protocol. Each operation checks permissions and
+ * Deletes and restores groups and series, and retires and pauses jobs, for every protocol. Each operation checks permissions and
  * the {@link DeletionGuards}, resolves what the request selects, and submits a command to the {@link CommandAppender}.
  *
  * <p>The caller supplies a current state view, so that each port applies its own read limits. Returned futures do not
@@ -206,6 +208,23 @@ public final class DeletionService {
                                                 : OptionalLong.empty(),
                                         warnings),
                                 client.executor()));
+    }
+
+    /** Pauses or resumes a job or check. */
+    public CompletableFuture<PauseRequest.Result> pause(Client client, StateView view, PauseRequest request) {
+        PauseSelection selection = new PauseSelection(request, client, view, clock.instant());
+        // An applied entry proves that all members read its format.
+        if (view.logFormat() < LogFormat.FAIR_SHARES) {
+            throw new RequestException(
+                    RefusalReason.NOT_UPGRADED,
+                    "pauses need version 0.8.0 or later on all members; 'quorumgate status' shows their versions");
+        }
+        return appender.append(client, selection.toCommand()).thenApply(outcome -> {
+            if (outcome instanceof Outcome.Rejected rejected) {
+                throw new RequestException(RefusalReason.RULE_LIMIT, rejected.reason());
+            }
+            return selection.toResult();
+        });
     }
 
     /**

@@ -11,14 +11,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the grouping keys that a request to retire a job or check selects. Errors and warnings reveal only groups that
+ * Finds the grouping keys that a {@link Retirement} selects. Errors and warnings reveal only groups that
  * the client may scrape.
  */
 final class RetirementSelection {
+    private static final int WARNED_JOBS_MAX = 10;
+
     private final Retirement request;
     private final StateView view;
     private final Permissions permissions;
@@ -31,11 +35,11 @@ final class RetirementSelection {
         this.view = view;
         this.permissions = permissions;
         this.evaluator = newEvaluator(view, permissions);
-        this.checkKey = request.resolveCheckKey(evaluator);
-        this.readableKeys = evaluator.findKeysToRetire(request.job(), checkKey);
+        this.checkKey = request.target().flatMap(target -> target.resolveCheckKey(evaluator));
+        this.readableKeys = request.findKeys(evaluator, checkKey);
     }
 
-    private static JobEvaluator newEvaluator(StateView view, Permissions readPermissions) {
+    static JobEvaluator newEvaluator(StateView view, Permissions readPermissions) {
         return new JobEvaluator(
                 view.filterByPermission(readPermissions, Permission.SCRAPE), readPermissions, Instant.now());
     }
@@ -51,8 +55,9 @@ final class RetirementSelection {
     List<GroupingKey> deletableKeys() {
         Set<GroupingKey> keys = new TreeSet<>(readableKeys);
         if (!permissions.isAllowedForAll(Permission.SCRAPE)) {
-            keys.addAll(newEvaluator(view, Permissions.of(Permission.SCRAPE, permissions.selectors(Permission.DELETE)))
-                    .findKeysToRetire(request.job(), checkKey));
+            keys.addAll(request.findKeys(
+                    newEvaluator(view, Permissions.of(Permission.SCRAPE, permissions.selectors(Permission.DELETE))),
+                    checkKey));
         }
         return keys.stream()
                 .filter(key -> permissions.isAllowed(Permission.DELETE, key))
@@ -77,11 +82,15 @@ final class RetirementSelection {
         List<String> warnings = new ArrayList<>();
         findPermissionError().ifPresent(reason -> warnings.add("some groups were not deleted: " + reason));
         List<GroupingKey> retired = visibleKeys();
-        List<GroupingKey> remaining = new ArrayList<>(evaluator.findKeysToRetire(request.job(), Optional.empty()));
-        remaining.removeAll(Set.copyOf(retired));
-        if (!retired.isEmpty() && request.isStillExpectedByRule(view.rules().document(), retired, remaining)) {
-            warnings.add("a rule still expects the job, so it will be overdue; remove its schedule from the rules");
-        }
+        retired.stream()
+                .collect(Collectors.groupingBy(GroupingKey::job, TreeMap::new, Collectors.toList()))
+                .entrySet()
+                .stream()
+                .filter(job -> isStillExpectedByRule(job.getKey(), job.getValue()))
+                .limit(WARNED_JOBS_MAX)
+                .forEach(job -> warnings.add("a rule still expects the job"
+                        + (request.target().isPresent() ? "" : " \"" + job.getKey() + "\"")
+                        + ", so it will be overdue; remove its schedule from the rules"));
         long evictedCount = DeletionService.countTrashEvictions(
                 retired.stream()
                         .flatMap(key -> Stream.ofNullable(view.byKey().get(key)))
@@ -91,5 +100,11 @@ final class RetirementSelection {
             warnings.add("this evicts an earlier version of " + evictedCount + " of these groups from the trash");
         }
         return warnings;
+    }
+
+    private boolean isStillExpectedByRule(String job, List<GroupingKey> retired) {
+        List<GroupingKey> remaining = new ArrayList<>(evaluator.findKeysToRetire(job, Optional.empty()));
+        remaining.removeAll(Set.copyOf(retired));
+        return request.isStillExpectedByRule(job, view.rules().document(), retired, remaining);
     }
 }

@@ -51,7 +51,7 @@ final class AlertProblems {
 
     private void addFailures() {
         for (CheckSummary check : evaluation.troubled()) {
-            if (check.isFailing() || check.trouble().isFlapping()) {
+            if (check.isFailing() || check.isFlapping()) {
                 Kind kind = check.isFailing() ? Kind.FAILURE : Kind.FLAPPING;
                 // A check that keeps failing comes before one that failed days ago, but keeps its place all day.
                 long lastNanos = Math.max(

@@ -14,6 +14,7 @@ import dev.quorumgate.gateway.schedule.Deadline;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.runs.Pause;
 import dev.quorumgate.state.select.SelectorMatcher;
 import dev.quorumgate.state.view.Group;
 import java.time.Duration;
@@ -187,6 +188,30 @@ final class CheckRuns {
     /** Returns the failure that makes the check failing. */
     Optional<ActiveFailures.Failure> failure() {
         return failure.get();
+    }
+
+    /** Returns the check's latest pause, which may be over. */
+    Optional<Pause> latestPause() {
+        return job.pauses().findForCheck(check.key().labels());
+    }
+
+    Optional<Pause> activePause() {
+        return latestPause().filter(pause -> !pause.isResumed() && !clock.isAfter(pause.untilNanos()));
+    }
+
+    /** Returns the end of the latest pause in Unix seconds, rounded up, or 0 if there was none. */
+    long pausedUntilSeconds() {
+        return latestPause()
+                .map(pause -> TimeUnit.NANOSECONDS.toSeconds(pause.untilNanos()) + 1)
+                .orElse(0L);
+    }
+
+    /** Returns whether the check's latest pause overlaps a period, given in Unix seconds. */
+    boolean wasPausedBetween(long from, long until) {
+        return latestPause()
+                .filter(pause ->
+                        TimeUnit.NANOSECONDS.toSeconds(pause.sinceNanos()) <= until && from <= pausedUntilSeconds())
+                .isPresent();
     }
 
     /** Returns whether the check is shown. Deleting its groups does not end a failure or a run in progress. */

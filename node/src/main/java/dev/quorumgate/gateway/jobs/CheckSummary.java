@@ -21,6 +21,7 @@ import java.util.function.LongSupplier;
  * @param fingerprint identifies the data that was evaluated, or 0 if the summary must not be reused
  * @param usesLearnedInterval true if the check exists, and has no declared schedule
  * @param hasSkippedRun true if the check may have missed an earlier run of its declared schedule
+ * @param pausedUntilSeconds the end of the latest pause, which may be over, or 0
  * @param deadlineSeconds when the declared schedule makes the check overdue, or {@link #NEVER}
  * @param runningSinceNanos the start of the oldest active run, or {@link #NEVER}
  * @param activeRuns the runs that can postpone the deadline of the job's learned interval
@@ -36,6 +37,8 @@ record CheckSummary(
         boolean usesLearnedInterval,
         boolean hasWarnings,
         boolean hasSkippedRun,
+        boolean isPaused,
+        long pausedUntilSeconds,
         long lastRunNanos,
         long lastActivityNanos,
         long deadlineSeconds,
@@ -49,7 +52,7 @@ record CheckSummary(
     static final Comparator<CheckSummary> LATEST_ACTIVITY =
             (left, right) -> Long.compare(right.lastActivityNanos, left.lastActivityNanos);
 
-    private static final int BYTES = 100;
+    private static final int BYTES = 110;
     private static final int ACTIVE_RUN_BYTES = 70;
     private static final int TROUBLE_BYTES = 200;
 
@@ -123,6 +126,7 @@ record CheckSummary(
         boolean isLearned = check.policy().usesLearnedInterval() && check.exists();
         Optional<ExpectedRun> declared = ExpectedRun.findDeclared(runs);
         Trouble trouble = Trouble.of(runs, declared, isLearned);
+        boolean isPaused = runs.activePause().isPresent();
         return new CheckSummary(
                 check.key().labels().hash64(),
                 fingerprint.getAsLong(),
@@ -135,6 +139,8 @@ record CheckSummary(
                 check.groups().stream()
                         .anyMatch(each -> !each.group().runs().warnings().isEmpty()),
                 check.policy().schedule().isPresent() && MissedRuns.mayHaveSkippedRun(runs),
+                isPaused,
+                runs.pausedUntilSeconds(),
                 runs.lastRunNanos(),
                 check.latestGroup().lastActivityNanos(),
                 declared.map(run -> run.due().overdue()).orElse(NEVER),
@@ -147,7 +153,11 @@ record CheckSummary(
     }
 
     boolean isFailing() {
-        return trouble.failedAtNanos != 0;
+        return trouble.failedAtNanos != 0 && !isPaused;
+    }
+
+    boolean isFlapping() {
+        return trouble.isFlapping && !isPaused;
     }
 
     /** Returns whether the check's failure explains why no run was reported after the given one. */

@@ -66,7 +66,10 @@ record ExpectedRun(
                 policy,
                 !isAwaited,
                 policy::schedule,
-                Deadline.of(due, policy.grace(), check.startedRuns().activeRuns()),
+                Deadline.of(
+                        Deadline.afterPause(due, () -> schedule, check.pausedUntilSeconds()),
+                        policy.grace(),
+                        check.startedRuns().activeRuns()),
                 sinceSeconds,
                 check.failure()
                         .filter(failure -> failure.cause().explainsMissingRun()

@@ -32,7 +32,9 @@ public record JobAlert(
         String reason,
         Instant since,
         List<String> changingLabels,
-        int rank) {
+        int rank,
+        GroupingKey lastGroup,
+        long lastRunNanos) {
     private static final String OVERDUE = "overdue";
     private static final String FLAKY = "flaky";
     private static final int REASON_LENGTH_MAX = 300;
@@ -56,7 +58,31 @@ public record JobAlert(
 
     /** Returns the alert as of a time. Flapping has no start, and only gets one here, so that its alert can be cached. */
     JobAlert at(Instant now) {
-        return cause.equals(FLAKY) ? new JobAlert(id, labels, cause, reason, now, changingLabels, rank) : this;
+        return cause.equals(FLAKY)
+                ? new JobAlert(id, labels, cause, reason, now, changingLabels, rank, lastGroup, lastRunNanos)
+                : this;
+    }
+
+    boolean isOverdue() {
+        return cause.equals(OVERDUE);
+    }
+
+    /** Returns the alert with any rejection that may explain its missed run. */
+    JobAlert explainWith(StandingRejections rejections) {
+        return rejections
+                .findForGroup(lastGroup, lastRunNanos)
+                .map(push -> new JobAlert(
+                        id,
+                        labels,
+                        cause,
+                        reason + "; since its last run, a request of the job was rejected with "
+                                + StandingRejections.describeCause(push),
+                        since,
+                        changingLabels,
+                        rank,
+                        lastGroup,
+                        lastRunNanos))
+                .orElse(this);
     }
 
     static List<JobAlert> of(JobEvaluation evaluation) {
@@ -147,7 +173,9 @@ public record JobAlert(
                 formatReason(described, changingLabels),
                 described.since,
                 changingLabels,
-                problem.isInfo() ? AlertProblems.MAX + rank : rank);
+                problem.isInfo() ? AlertProblems.MAX + rank : rank,
+                check.latestGroup().key(),
+                runs.lastRunNanos());
     }
 
     private static String formatReason(Description described, List<String> changingLabels) {

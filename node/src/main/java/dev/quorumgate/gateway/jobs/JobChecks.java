@@ -129,6 +129,12 @@ final class JobChecks {
         return (summary.isPlaceholder() ? open(summary).check().key() : groups.keyOf(numberOf(summary))).labels();
     }
 
+    List<GroupingKey> groupKeysOf(CheckSummary summary) {
+        return summary.isPlaceholder()
+                ? List.of(open(summary).check().latestGroup().key())
+                : groups.groupKeysOf(numberOf(summary));
+    }
+
     private int numberOf(CheckSummary summary) {
         return groups.checkKeyHashes().numberOf(summary.keyHash());
     }

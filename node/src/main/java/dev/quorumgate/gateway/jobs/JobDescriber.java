@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.TopK;
+import dev.quorumgate.gateway.checks.AlertLabels;
 import dev.quorumgate.gateway.jobs.groups.Check;
 import dev.quorumgate.gateway.jobs.groups.GroupRuns;
 import dev.quorumgate.gateway.jobs.groups.JobSnapshot;
@@ -32,11 +33,8 @@ import java.util.stream.Stream;
  * Converts a {@link JobEvaluation} into the {@link Job} that the web UI, the API and the CLI show.
  *
  * @param trashed the job's groups in the trash, whose runs still appear in the timeline
- * @param canSeeAllGroups true if the client may see all the job's groups. Otherwise the job's push history is not used,
- *     because runs of hidden groups would look successful
  */
-record JobDescriber(
-        JobEvaluation evaluation, List<GroupRuns> trashed, boolean canSeeAllGroups, Predicate<GroupingKey> isVisible) {
+record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, JobReader reader) {
     private static final int LISTED_MAX = 20;
     static final int CHECKS_MAX = 100;
     private static final int REPORTS_MAX = 100;
@@ -65,10 +63,15 @@ record JobDescriber(
         Optional<CheckRuns> worstCheck = findWorstCheck(listed);
         return new Job(
                 snapshot.name(),
+                reader.findAlertLabelValues(snapshot.name(), AlertLabels.DISPLAY_NAME, 1).stream()
+                        .findFirst()
+                        .orElse(""),
                 evaluation.state(),
                 snapshot.storedGroups(),
                 (int) troubled(CheckSummary::isFailing).count(),
-                evaluation.lastRunNanos(canSeeAllGroups),
+                evaluation.pausedCount(),
+                worstCheck.flatMap(this::visiblePause),
+                evaluation.lastRunNanos(canSeeAllGroups()),
                 worstCheck.flatMap(check -> findJobLastSuccess(check, runs)),
                 next,
                 summarizeOverdueChecks(),
@@ -78,9 +81,7 @@ record JobDescriber(
                 runs,
                 selected.isEmpty() ? List.of() : collectRecentResults(withTrashedGroups(recent)),
                 collectLatestWarnings(),
-                evaluation
-                        .openFirst(LISTED_MAX, troubled(check -> check.trouble().isFlapping()), worstFirst())
-                        .stream()
+                evaluation.openFirst(LISTED_MAX, troubled(CheckSummary::isFlapping), worstFirst()).stream()
                         .flatMap(check -> ActiveFailures.detectFlapping(check).stream())
                         .toList(),
                 Stream.concat(worstCheck.stream(), recent.stream().filter(CheckRuns::isListed))
@@ -132,7 +133,7 @@ record JobDescriber(
                 check.check().latestGroup().key(),
                 evaluation.stateOf(check),
                 new StateExplanations(evaluation).explainState(check),
-                canSeeAllGroups || !check.check().isPlaceholder() ? check.lastRunNanos() : 0,
+                canSeeAllGroups() || !check.check().isPlaceholder() ? check.lastRunNanos() : 0,
                 findCheckLastSuccess(check, () -> runs),
                 evaluation.expectedRunOf(check).flatMap(JobDescriber::toExpectation),
                 check.failure().map(ActiveFailures.Failure::cause),
@@ -141,7 +142,29 @@ record JobDescriber(
                 runs,
                 collectRecentResults(List.of(check)),
                 visiblePingSettings(check),
-                advice);
+                advice,
+                visiblePause(check),
+                new CheckHistory(check).findUsualDuration(),
+                new CheckHistory(check).findFailures(evaluation.groupKeysOf(check), reader.failureHistory()));
+    }
+
+    private Optional<Job.ActivePause> visiblePause(CheckRuns check) {
+        return check.activePause()
+                .map(pause -> new Job.ActivePause(
+                        Instant.ofEpochSecond(0, pause.sinceNanos()),
+                        Instant.ofEpochSecond(0, pause.untilNanos()),
+                        pause.target().isWholeJob(),
+                        pause.user(),
+                        evaluation
+                                .snapshot()
+                                .redactor()
+                                .redactAddress(check.check().latestGroup().key(), pause.source()),
+                        pause.note()));
+    }
+
+    /** Returns whether the job's push history may be used. The runs of groups that the client may not see would look successful. */
+    private boolean canSeeAllGroups() {
+        return reader.canSeeAllGroupsOf(evaluation.snapshot().name());
     }
 
     /**
@@ -159,7 +182,7 @@ record JobDescriber(
         if (check.check().isPlaceholder()) {
             return Optional.empty();
         }
-        boolean hasJobHistory = canSeeAllGroups && !evaluation.snapshot().hasSeveralChecks();
+        boolean hasJobHistory = canSeeAllGroups() && !evaluation.snapshot().hasSeveralChecks();
         return LastSuccessFinder.findForCheck(
                 check, () -> hasJobHistory || RunTimeline.pushHistoryOf(check).isPresent() ? runs.get() : List.of());
     }
@@ -167,7 +190,7 @@ record JobDescriber(
     private Optional<Job.DeclaredSettings> visiblePingSettings(CheckRuns check) {
         return check.check()
                 .pingSettings()
-                .filter(settings -> isVisible.test(settings.key()))
+                .filter(settings -> reader.isVisible(settings.key()))
                 .map(settings -> new Job.DeclaredSettings(
                         settings.settings(),
                         settings.key(),
@@ -252,7 +275,7 @@ record JobDescriber(
         boolean hasSeveralExpected = evaluation.expectedRunCount() > 1;
         List<PastRun> runs = new RunTimeline(
                         withTrashedGroups(selectTimelineChecks(recent)),
-                        evaluation.snapshot().history().filter(any -> canSeeAllGroups),
+                        evaluation.snapshot().history().filter(any -> canSeeAllGroups()),
                         next,
                         evaluation.clock().read())
                 .buildForJob(hasSeveralExpected);
@@ -268,7 +291,7 @@ record JobDescriber(
                 .toList();
         return own.size() == trashed.size()
                 ? runs
-                : new JobDescriber(evaluation, own, canSeeAllGroups, isVisible).buildJobTimeline(List.of(check), next);
+                : new JobDescriber(evaluation, own, reader).buildJobTimeline(List.of(check), next);
     }
 
     /** Builds the run timeline of a single check. A check that ran once does not miss the runs of a learned interval. */

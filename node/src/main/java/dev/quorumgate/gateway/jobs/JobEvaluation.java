@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The states (failing, overdue, new or ok) of a job and its checks at a given instant. This is their only definition.
+ * The states (failing, overdue, new, ok or paused) of a job and its checks at a given instant. This is their only definition.
  * It reads only the summaries of the checks, so a job of any size is evaluated in the same way.
  */
 final class JobEvaluation {
@@ -36,6 +36,7 @@ final class JobEvaluation {
     private Job.State state = Job.State.NEW;
     private long runningSinceNanos = CheckSummary.NEVER;
     private int listedCount;
+    private int pausedCount;
     private int expectedCount;
     private int perCheckCount;
 
@@ -53,9 +54,13 @@ final class JobEvaluation {
         if (check.isListed()) {
             listedCount++;
             runningSinceNanos = Math.min(runningSinceNanos, check.runningSinceNanos());
-            // A job is new only if all its checks are new.
-            Job.State own = stateOf(check);
-            state = state == Job.State.NEW || own.rank() < state.rank() ? own : state;
+            if (check.isPaused()) {
+                pausedCount++;
+            } else {
+                // A job is new only if all its checks are new.
+                Job.State own = stateOf(check);
+                state = state == Job.State.NEW || own.rank() < state.rank() ? own : state;
+            }
         }
         if (deadlineOf(check) != CheckSummary.NEVER) {
             expectedCount++;
@@ -73,6 +78,9 @@ final class JobEvaluation {
     }
 
     Job.State stateOf(CheckSummary check) {
+        if (check.isPaused()) {
+            return Job.State.PAUSED;
+        }
         if (check.isFailing()) {
             return Job.State.FAILING;
         }
@@ -94,9 +102,9 @@ final class JobEvaluation {
         return stateOf(checks.summaryOf(check));
     }
 
-    /** Returns the worst state among the job's checks. */
+    /** Returns the worst state among the job's checks. A job is paused only if all its checks are. */
     Job.State state() {
-        return state;
+        return pausedCount > 0 && pausedCount == listedCount ? Job.State.PAUSED : state;
     }
 
     /** Returns when a check becomes overdue, in Unix seconds, or {@link CheckSummary#NEVER}. */
@@ -137,6 +145,7 @@ final class JobEvaluation {
     boolean jobExists() {
         return snapshot().storedGroups() > 0
                 || state == Job.State.FAILING
+                || pausedCount > 0
                 || expectedCount > 0
                 || runningSince().isPresent()
                 || checks.placeholderCount() > 0;
@@ -200,8 +209,16 @@ final class JobEvaluation {
         return troubled;
     }
 
+    int pausedCount() {
+        return pausedCount;
+    }
+
     int listedCount() {
         return listedCount;
+    }
+
+    int placeholderCount() {
+        return checks.placeholderCount();
     }
 
     /** Returns the number of checks that are expected to run. */
@@ -235,6 +252,14 @@ final class JobEvaluation {
 
     GroupingKey keyOf(CheckSummary check) {
         return checks.keyOf(check);
+    }
+
+    List<GroupingKey> groupKeysOf(CheckSummary check) {
+        return checks.groupKeysOf(check);
+    }
+
+    List<GroupingKey> groupKeysOf(CheckRuns check) {
+        return groupKeysOf(checks.summaryOf(check));
     }
 
     /** Returns the labels that all the given checks have, of which there must be at least one. */

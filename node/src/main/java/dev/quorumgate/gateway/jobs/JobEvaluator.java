@@ -1,15 +1,21 @@
 package dev.quorumgate.gateway.jobs;
 
+import dev.quorumgate.common.tree.Leaf;
+import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
 import dev.quorumgate.gateway.jobs.cache.JobCache;
 import dev.quorumgate.gateway.jobs.groups.GroupRuns;
 import dev.quorumgate.gateway.jobs.groups.StartedRuns;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.policy.CheckKey;
 import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.select.GroupSelector;
+import dev.quorumgate.state.select.Selection;
+import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
@@ -20,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
@@ -105,7 +113,49 @@ public final class JobEvaluator {
 
     /** Returns the grouping keys to delete in order to retire a job, or only the check with the given key. */
     public List<GroupingKey> findKeysToRetire(String job, Optional<GroupingKey> checkKey) {
-        return withinMemoryLimit(job, () -> reader.findGroupingKeys(job, checkKey));
+        return findKeysToRetire(job, (check, group) -> checkKey.isEmpty() || check.matchesId(checkKey.get(), group));
+    }
+
+    /** Returns the grouping keys to delete in order to retire the checks that match a selector, in all jobs. */
+    public List<GroupingKey> findKeysToRetire(GroupSelector selector) throws SelectorTooExpensiveException {
+        Selection selection = Selection.forRead(selector);
+        Set<String> jobs = new TreeSet<>();
+        for (SortedTree<GroupingKey, ?> tree : List.of(
+                view.byKey(),
+                view.history().tombstones().byKey(),
+                view.history().refusedGroups().byKey())) {
+            for (Leaf<GroupingKey, ?> leaf : tree) {
+                for (int i = 0; i < leaf.size(); i++) {
+                    if (selection.isSelected(leaf.key(i))) {
+                        jobs.add(leaf.key(i).job());
+                    }
+                }
+            }
+        }
+        return jobs.stream()
+                .flatMap(job -> findKeysToRetire(job, (check, group) -> selector.matches(check.labels())).stream())
+                .toList();
+    }
+
+    private List<GroupingKey> findKeysToRetire(String job, BiPredicate<CheckKey, GroupingKey> filter) {
+        return withinMemoryLimit(job, () -> reader.findGroupingKeys(job, filter));
+    }
+
+    /** Returns the keys of the groups of each of a job's checks, by check key. */
+    public Map<GroupingKey, List<GroupingKey>> findGroupsByCheck(String job) {
+        return withinMemoryLimit(job, () -> {
+            JobEvaluation evaluation = evaluate(job, /* hasDetails= */ false);
+            Map<GroupingKey, List<GroupingKey>> groups = new TreeMap<>();
+            evaluation.summaries().stream()
+                    .filter(CheckSummary::isListed)
+                    .forEach(check -> groups.put(evaluation.keyOf(check), evaluation.groupKeysOf(check)));
+            return groups;
+        });
+    }
+
+    /** See {@link JobReader#findAlertLabelValues}. */
+    public List<String> findAlertLabelValues(String job, String name, int groupsMax) {
+        return reader.findAlertLabelValues(job, name, groupsMax);
     }
 
     /** Returns why a stored group's last run failed, or empty if it did not fail. */
@@ -232,9 +282,8 @@ public final class JobEvaluator {
     }
 
     private JobDescriber newDescriber(JobEvaluation evaluation) {
-        String job = evaluation.snapshot().name();
         return new JobDescriber(
-                evaluation, reader.findTrashedGroups(job), reader.canSeeAllGroupsOf(job), reader::isVisible);
+                evaluation, reader.findTrashedGroups(evaluation.snapshot().name()), reader);
     }
 
     /** See {@link JobReader#read}. */

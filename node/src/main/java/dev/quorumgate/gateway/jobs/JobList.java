@@ -1,10 +1,12 @@
 package dev.quorumgate.gateway.jobs;
 
+import com.google.common.collect.Maps;
 import dev.quorumgate.common.tree.TopK;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.gateway.jobs.model.JobOrder.SortKey;
+import dev.quorumgate.gateway.jobs.model.StateFilter;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -92,11 +94,11 @@ public final class JobList {
         return new JobList(evaluator, filter, order, counts, heads);
     }
 
-    /** Returns the jobs in the given state, or all jobs if {@code state} is empty. */
-    public JobList filterByState(Optional<Job.State> state) {
-        return state.isEmpty()
+    /** Returns the jobs in the given states, or all jobs if {@code states} is empty. */
+    public JobList filterByState(Optional<StateFilter> states) {
+        return states.isEmpty()
                 ? this
-                : new JobList(evaluator, filter, order, Map.of(state.get(), count(state.get())), heads);
+                : new JobList(evaluator, filter, order, Maps.filterKeys(counts, states.get()::matches), heads);
     }
 
     public int size() {

@@ -4,6 +4,7 @@ import com.google.common.base.Suppliers;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.common.tree.TreeCursor;
+import dev.quorumgate.gateway.checks.AlertLabels;
 import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
 import dev.quorumgate.gateway.jobs.cache.JobCache;
 import dev.quorumgate.gateway.jobs.groups.Check;
@@ -23,6 +24,8 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rule;
+import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.runs.FailureHistory;
 import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
@@ -42,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -192,6 +196,7 @@ final class JobReader {
                 Suppliers.memoize(() -> history.flatMap(LearnedSchedule::of)),
                 storedGroups > 0 ? learnedDueTimeOf(job) : Optional.empty(),
                 runCountersOf(job),
+                view.history().pauses().filterByJob(job),
                 policies,
                 redactor);
     }
@@ -285,13 +290,12 @@ final class JobReader {
                 .toList();
     }
 
-    /** Returns every grouping key with stored data about a job, or about the check with the given key. */
-    List<GroupingKey> findGroupingKeys(String job, Optional<GroupingKey> checkKey) {
+    /** Returns every grouping key with stored data about a job, if the filter accepts it with the key of its check. */
+    List<GroupingKey> findGroupingKeys(String job, BiPredicate<CheckKey, GroupingKey> filter) {
         CheckKeyResolver resolver = readGroups(job).resolver();
         Set<GroupingKey> keys = new TreeSet<>();
         BiConsumer<Group, GroupPolicy> collector = (group, groupPolicy) -> {
-            if (checkKey.isEmpty()
-                    || resolver.resolve(group.key(), groupPolicy).matchesId(checkKey.get(), group.key())) {
+            if (filter.test(resolver.resolve(group.key(), groupPolicy), group.key())) {
                 keys.add(group.key());
             }
         };
@@ -304,6 +308,35 @@ final class JobReader {
                 .map(settings -> Placeholders.forExpectedGroup(settings.key(), 0))
                 .ifPresent(group -> collector.accept(group, GroupPolicy.of(group, policies)));
         return List.copyOf(keys);
+    }
+
+    /**
+     * Returns the values that a label has in the alerts about some of a job's groups, in which a rule overrides the grouping key. A job may have 100,000 groups, but they nearly always agree.
+     */
+    List<String> findAlertLabelValues(String job, String name, int groupsMax) {
+        List<GroupingKey> keys = new ArrayList<>();
+        for (SortedTree<GroupingKey, ?> tree : List.of(
+                view.byKey(),
+                view.history().refusedGroups().byKey(),
+                view.history().tombstones().byKey())) {
+            if (keys.isEmpty()) {
+                tree.visitFrom(
+                        GroupingKey.ofJob(job),
+                        (key, any) -> key.job().equals(job) && keys.add(key) && keys.size() < groupsMax);
+            }
+        }
+        Rules rules = policies.rules();
+        return (keys.isEmpty()
+                        ? rules.findExpectations(job).stream()
+                                .map(rule -> rule.selector().commonKey())
+                                .filter(this::isVisible)
+                                .limit(groupsMax)
+                        : keys.stream())
+                .map(key -> AlertLabels.valueOf(name, key, rules))
+                .filter(value -> !value.isEmpty())
+                .distinct()
+                .sorted()
+                .toList();
     }
 
     private GroupRuns toGroupRuns(Group group, GroupRuns.Presence presence) {
@@ -367,6 +400,10 @@ final class JobReader {
                 || (pushes.lastPushSeconds() - pushes.firstPushSeconds() < SINGLE_RUN_SECONDS
                         && now.getEpochSecond() - pushes.lastPushSeconds() > SINGLE_RUN_SECONDS);
         return hasLapsed ? Optional.empty() : histories.elementAtCursor(JobReader::learnedDueTimesOf);
+    }
+
+    FailureHistory failureHistory() {
+        return view.history().failures();
     }
 
     JobPolicyFactory policies() {

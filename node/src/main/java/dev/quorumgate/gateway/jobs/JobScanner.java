@@ -13,6 +13,7 @@ import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -185,7 +186,7 @@ final class JobScanner {
     }
 
     /**
-     * Returns the jobs that have group tombstones, refused pushes or job-wide settings. A job maps to true if that data
+     * Returns the jobs that have group tombstones, refused pushes, pauses or job-wide settings. A job maps to true if that data
      * may make it exist even without stored groups.
      */
     private Map<String, Boolean> findJobsNeedingFullRead() {
@@ -202,6 +203,10 @@ final class JobScanner {
             }
         }
         view.history().refusedGroups().byKey().forEachEntry((key, entry) -> jobs.put(key.job(), true));
+        // A pause that is over only postpones deadlines, so it gives no job a problem.
+        view.history().pauses().toList().stream()
+                .filter(pause -> pause.isActiveAt(ChronoUnit.NANOS.between(Instant.EPOCH, now)))
+                .forEach(pause -> jobs.put(pause.target().key().job(), true));
         if (view.history().runCounters().settingsBytes() > 0) {
             view.history()
                     .runCounters()

@@ -46,7 +46,7 @@ record JobStatus(
                 .map(DueTime::overdueAt);
         List<JobAlert> alerts = exists ? JobAlert.of(evaluation) : List.of();
         // A placeholder takes its last run from the trash.
-        boolean hasPlaceholder = hasTrash && evaluation.summaries().stream().anyMatch(CheckSummary::isPlaceholder);
+        boolean hasPlaceholder = hasTrash && evaluation.placeholderCount() > 0;
         Optional<FailureCause> failure = evaluation.latestFailure();
         return new JobStatus(
                 hasPlaceholder ? 0 : fingerprint,

@@ -40,7 +40,7 @@ final class LearnedRuns {
         }
     }
 
-    private final IdentityHashMap<CheckSummary, ExpectedRun> missedByCheck = new IdentityHashMap<>(2);
+    private final IdentityHashMap<CheckSummary, ExpectedRun> ownRuns = new IdentityHashMap<>(2);
     private final List<CheckSummary> jobWideChecks = new ArrayList<>();
     private final Optional<ExpectedRun> jobWideRun;
 
@@ -57,12 +57,23 @@ final class LearnedRuns {
                     ? findOwnRun(check, job).filter(run -> checks.clock().isOverdue(run.due()))
                     : Optional.empty();
             if (missed.isPresent()) {
-                missedByCheck.put(check, missed.get());
+                ownRuns.put(check, missed.get());
             } else if (isWholeJob && check.usesLearnedInterval()) {
-                jobWideChecks.add(check);
+                findRunAfterPause(check, checks)
+                        .ifPresentOrElse(run -> ownRuns.put(check, run), () -> jobWideChecks.add(check));
             }
         }
-        this.jobWideRun = jobWideChecks.isEmpty() ? Optional.empty() : Optional.of(toJobWideRun(checks));
+        this.jobWideRun =
+                jobWideChecks.isEmpty() ? Optional.empty() : Optional.of(toJobWideRun(jobWideChecks, checks.job()));
+    }
+
+    /** Returns the later run that a check owes while its pause excuses it from the job's next run. */
+    private static Optional<ExpectedRun> findRunAfterPause(CheckSummary check, JobChecks checks) {
+        return check.pausedUntilSeconds()
+                        <= checks.job().learnedDueTime().orElseThrow().expected()
+                ? Optional.empty()
+                : Optional.of(toJobWideRun(List.of(check), checks.job()))
+                        .filter(run -> !checks.clock().isOverdue(run.due()));
     }
 
     /** Returns the run that a silent check owes. A check that runs much less often than its job has its own interval. */
@@ -79,7 +90,11 @@ final class LearnedRuns {
                         /* isPerCheck= */ true,
                         () -> Optional.of(schedule),
                         Deadline.of(
-                                        schedule.nextDueTime(TimeUnit.NANOSECONDS.toSeconds(check.lastRunNanos())),
+                                        Deadline.afterPause(
+                                                schedule.nextDueTime(
+                                                        TimeUnit.NANOSECONDS.toSeconds(check.lastRunNanos())),
+                                                () -> schedule,
+                                                check.pausedUntilSeconds()),
                                         check.policy().grace(),
                                         check.activeRuns())
                                 .extendDeadlineTo(silence.deadlineSeconds),
@@ -87,20 +102,28 @@ final class LearnedRuns {
                         check.explainsMissingRunAfter(check.lastRunNanos())));
     }
 
-    private ExpectedRun toJobWideRun(JobChecks checks) {
-        CheckSummary latest = Collections.min(jobWideChecks, CheckSummary.LATEST_RUN);
+    private static ExpectedRun toJobWideRun(List<CheckSummary> members, JobSnapshot job) {
+        CheckSummary latest = Collections.min(members, CheckSummary.LATEST_RUN);
         JobPolicy policy = latest.policy();
         List<Deadline.ActiveRun> activeRuns = new ArrayList<>();
         boolean isExplained = false;
-        for (CheckSummary check : jobWideChecks) {
+        long pausedUntilSeconds = Long.MAX_VALUE;
+        for (CheckSummary check : members) {
+            pausedUntilSeconds = Math.min(pausedUntilSeconds, check.pausedUntilSeconds());
             check.activeRuns().forEach(activeRuns::add);
             isExplained |= check.explainsMissingRunAfter(latest.lastRunNanos());
         }
         return new ExpectedRun(
                 policy,
                 /* isPerCheck= */ false,
-                checks.job().learnedSchedule(),
-                Deadline.of(checks.job().learnedDueTime().orElseThrow(), policy.grace(), activeRuns),
+                job.learnedSchedule(),
+                Deadline.of(
+                        Deadline.afterPause(
+                                job.learnedDueTime().orElseThrow(),
+                                () -> job.learnedSchedule().get().orElseThrow(),
+                                pausedUntilSeconds),
+                        policy.grace(),
+                        activeRuns),
                 0,
                 isExplained);
     }
@@ -110,7 +133,7 @@ final class LearnedRuns {
         if (!check.usesLearnedInterval()) {
             return Optional.empty();
         }
-        ExpectedRun own = check.hasTrouble() ? missedByCheck.get(check) : null;
+        ExpectedRun own = ownRuns.isEmpty() ? null : ownRuns.get(check);
         return own == null ? jobWideRun : Optional.of(own);
     }
 

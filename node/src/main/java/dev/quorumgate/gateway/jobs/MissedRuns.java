@@ -89,7 +89,7 @@ final class MissedRuns {
         }
         for (PushHistory.Gap gap :
                 RunTimeline.pushHistoryOf(check).map(PushHistory::gaps).orElse(List.of())) {
-            if (gap.seconds() > 3 * runWindow) {
+            if (gap.seconds() > 3 * runWindow && !check.wasPausedBetween(gap.start(), gap.end())) {
                 expected.schedule()
                         .get()
                         .ifPresent(schedule -> periods.add(new SkippedPeriod(

@@ -412,9 +412,19 @@ final class RunTimeline {
                 due = expectation.schedule().nextDueTime(due.expected()).withGrace(expectation.grace());
             }
             if (from == after || missed.size() >= LENGTH) {
-                return missed.subList(Math.max(0, missed.size() - LENGTH), missed.size());
+                return missed.subList(Math.max(0, missed.size() - LENGTH), missed.size()).stream()
+                        .filter(run -> !isExcused(run.time().getEpochSecond(), expectation))
+                        .toList();
             }
         }
+    }
+
+    /** Returns whether a run was due in a pause, or in the interval after it that has not elapsed or has no fixed start. */
+    private boolean isExcused(long dueTime, Job.Expectation expected) {
+        long slack = expected.cron().isPresent() && expected.due().isOverdue(now)
+                ? 0
+                : expected.schedule().interval().toSeconds();
+        return !checks.isEmpty() && checks.stream().allMatch(check -> check.wasPausedBetween(dueTime - slack, dueTime));
     }
 
     /**

@@ -24,6 +24,11 @@ record StateExplanations(JobEvaluation evaluation) {
                         + (evaluation.isShared(expectation.orElseThrow())
                                 ? "any check with that schedule runs."
                                 : "it runs or is retired.");
+            case PAUSED ->
+                "The check is paused. It records runs, but does not alert. Afterwards, it is due at its next scheduled time"
+                        + (check.failure().isPresent()
+                                ? ", and its failure alerts unless a run has succeeded by then."
+                                : ".");
             case NEW ->
                 check.policy().usesLearnedInterval()
                         ? "No schedule is set. The check stays new until you set a schedule or an interval is learned, which takes at least five runs."

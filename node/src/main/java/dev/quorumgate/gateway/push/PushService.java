@@ -26,6 +26,7 @@ import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.LimitExceededException;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.PushCommands;
 import dev.quorumgate.state.rules.Permission;
@@ -50,6 +51,11 @@ import java.util.function.IntConsumer;
  * except for dry runs and imports. Only afterwards is a rejection redacted for its sender. Thread-safe.
  */
 public final class PushService {
+    private static final Outcome SETTINGS_IGNORED = new Outcome.Accepted(
+            0,
+            Optional.of(new Hint.MetricNotice(
+                    "the settings in a push URL are ignored until all members run version 0.8.0 or later")));
+
     private final PushSettings settings;
     private final StateReader reader;
     private final CommandAppender appender;
@@ -84,10 +90,20 @@ public final class PushService {
     /** Stores a push to one group. The future completes when the push is durable on a quorum, or has been rejected. */
     public CompletableFuture<PushResult> push(Client client, Push push, RawBody body) {
         CompletableFuture<PushResult> result =
-                processPush(client, push, body, command -> appender.append(client, command));
+                processPush(client, push, body, command -> append(client, push, command));
         return push.importedTimes().isPresent()
                 ? result
                 : result.thenCompose(pushResult -> recordAndRedact(client, pushResult));
+    }
+
+    private CompletableFuture<Outcome> append(Client client, Push push, Command command) {
+        CompletableFuture<Outcome> outcome = appender.append(client, command);
+        return push.settings().isEmpty() || reader.latestView().logFormat() >= LogFormat.FAIR_SHARES
+                ? outcome
+                : outcome.thenApply(result ->
+                        result.equals(Outcome.ACCEPTED) && reader.latestView().logFormat() < LogFormat.FAIR_SHARES
+                                ? SETTINGS_IGNORED
+                                : result);
     }
 
     private CompletableFuture<PushResult> recordAndRedact(Client client, PushResult result) {
@@ -265,6 +281,9 @@ public final class PushService {
             }
             Command command = PushCommands.buildCommand(
                     push.key(), families, push.scope(), settings.rules(), client.remoteAddress());
+            if (command instanceof Command.Push valid && push.settings().isPresent()) {
+                return valid.withSettings(push.settings().map(ping -> ping.toCommand("", settings.rules(), client)));
+            }
             return push.importedTimes()
                     .map(times -> withImportedTimes(command, times))
                     .orElse(command);

@@ -2,8 +2,8 @@ package dev.quorumgate.gateway.query;
 
 import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
-import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.JobOrder;
+import dev.quorumgate.gateway.jobs.model.StateFilter;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param job the exact name of the job to list, or empty for all jobs
  */
 public record JobQuery(
-        String job, SearchQuery search, Optional<Job.State> state, JobOrder order, long offset, long limit) {
+        String job, SearchQuery search, Optional<StateFilter> state, JobOrder order, long offset, long limit) {
     private static final int LIMIT_DEFAULT = 100;
     private static final int LIMIT_MAX = 1000;
 
@@ -28,7 +28,7 @@ public record JobQuery(
         return new JobQuery(
                 parameters.singleValue("job").orElse(""),
                 SearchQuery.of(parameters),
-                parameters.enumValue("state", Job.State.class),
+                parameters.enumValue("state", StateFilter.class),
                 parseOrder(parameters),
                 parameters.longValue("offset", 0, Integer.MAX_VALUE).orElse(0),
                 parameters.longValue("limit", 1, LIMIT_MAX).orElse(LIMIT_DEFAULT));

@@ -18,6 +18,8 @@ public enum RefusalReason {
     NOT_FOUND(404, "malformed"),
     /** The number of matching groups differs from the number that a deletion expects. */
     UNEXPECTED_COUNT(409, "malformed"),
+    /** The request needs a log format that some member cannot read. */
+    NOT_UPGRADED(409, "malformed"),
 
     // Detected by the state machine.
     INCONSISTENT(400, "inconsistent"),

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * Parses scalar values of the rules document. An invalid value yields an empty result, and methods that take a YAML
  * value also report an error at its source position.
  */
-final class RuleValueParser {
+public final class RuleValueParser {
     private static final Duration DURATION_MAX = Duration.ofDays(3650);
     static final String EXPECTED_FAILURE_COUNT = "a number from 1 to 10";
     static final String EXPECTED_ZONE = "the name of a time zone, such as Europe/Berlin, America/New_York or UTC";
@@ -75,7 +75,7 @@ final class RuleValueParser {
         return text.parse(RuleValueParser::parseDuration, EXPECTED_DURATION + ", or 0s");
     }
 
-    static Optional<Duration> parseDuration(String text) {
+    public static Optional<Duration> parseDuration(String text) {
         return Quantities.parseDuration(text)
                 .filter(time -> (time.isZero() || time.toSeconds() >= 1) && time.compareTo(DURATION_MAX) <= 0);
     }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Computes when a check becomes overdue. No other class does. Times are Unix seconds. */
 public final class Deadline {
@@ -39,6 +40,19 @@ public final class Deadline {
             extended = extended.extendDeadlineTo(Math.min(run.start, regular.overdue()) + run.limit.toSeconds());
         }
         return extended;
+    }
+
+    /**
+     * Returns the run that is due, given that a pause excuses all runs up to its end. The schedule is lazy, because a learned one is slow to compute.
+     */
+    public static DueTime afterPause(DueTime scheduled, Supplier<Schedule> schedule, long pausedUntil) {
+        if (scheduled.expected() >= pausedUntil) {
+            return scheduled;
+        }
+        // Unlike a run, the end of a pause does not count for a scheduled time that is about to come.
+        return schedule.get() instanceof CronSchedule cron
+                ? cron.nextOccurrence(pausedUntil - 1)
+                : schedule.get().nextDueTime(pausedUntil);
     }
 
     /** Returns the earliest deadline of a check without a schedule, or empty if it has too few runs to have its own. */

@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.telemetry;
 
+import dev.quorumgate.gateway.checks.AlertLabels;
 import dev.quorumgate.gateway.jobs.JobAlert;
 import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.state.runs.JobRunCounters;
@@ -50,7 +51,34 @@ final class JobMetrics implements MultiCollector {
                                 "cause",
                                 failure.cause().lowerCaseName()),
                         1)));
-        return MetricSnapshots.of(overdue.build(), failing.build(), buildAlertGauge(current), buildRunCounter(current));
+        return MetricSnapshots.of(
+                overdue.build(),
+                failing.build(),
+                buildStateGauge(current),
+                buildAlertGauge(current),
+                buildRunCounter(current));
+    }
+
+    private static GaugeSnapshot buildStateGauge(JobProblems problems) {
+        GaugeSnapshot.Builder states = GaugeSnapshot.builder()
+                .name("quorumgate_job_state")
+                .help(
+                        "1 for the state of each job in quorumgate_job_runs_total, and of up to " + JobProblems.JOBS_MAX
+                                + " other jobs that are failing, overdue or paused. The labels team and display_name are those of its first group.");
+        for (JobProblems.Overview job : problems.overviews()) {
+            states.dataPoint(buildDataPoint(
+                    Labels.of(
+                            JOB_LABEL,
+                            job.job(),
+                            "state",
+                            job.state().lowerCaseName(),
+                            AlertLabels.TEAM,
+                            job.team(),
+                            AlertLabels.DISPLAY_NAME,
+                            job.displayName()),
+                    1));
+        }
+        return states.build();
     }
 
     private static GaugeSnapshot buildAlertGauge(JobProblems problems) {

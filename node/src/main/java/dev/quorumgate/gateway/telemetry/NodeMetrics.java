@@ -12,6 +12,7 @@ import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.state.command.TableQuota;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.directory.NodeId;
@@ -32,6 +33,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The registry of a node's own metrics. Metrics that the Pushgateway also has keep their names, labels and HELP
@@ -56,6 +58,7 @@ public final class NodeMetrics {
     private final Summary scrapeWrite;
     private final Counter scrapes;
     private final Counter hiddenFamilyCount;
+    private volatile @Nullable RecentRefusals recentRefusals;
 
     /** The result of a scrape of pushed metrics. */
     public enum ScrapeResult {
@@ -280,8 +283,20 @@ public final class NodeMetrics {
     }
 
     /** Registers the metrics about overdue and failing jobs. */
-    public void registerJobMetrics(Supplier<JobProblems> problems) {
-        registry.register(new JobMetrics(problems));
+    public void registerJobMetrics(Supplier<StateView> latestView, RecentRefusals recent) {
+        recentRefusals = recent;
+        registry.register(new JobMetrics(() -> findJobProblems(latestView.get(), Permissions.ALL)));
+    }
+
+    private JobProblems findJobProblems(StateView view, Permissions permissions) {
+        JobProblems problems = JobProblems.of(view, permissions, Instant.now());
+        RecentRefusals recent = recentRefusals;
+        return recent == null ? problems : problems.explainWith(() -> recent.read(view, permissions));
+    }
+
+    /** Returns only the metrics about the jobs in a view that is filtered for a client. */
+    public List<MetricFamily> collectJobMetrics(StateView view, Permissions permissions) {
+        return collectJobMetrics(findJobProblems(view, permissions));
     }
 
     /**

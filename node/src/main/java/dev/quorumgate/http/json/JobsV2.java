@@ -2,6 +2,7 @@ package dev.quorumgate.http.json;
 
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.gateway.delete.PauseRequest;
 import dev.quorumgate.gateway.delete.Retirement;
 import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
@@ -86,6 +87,16 @@ public final class JobsV2 {
         });
     }
 
+    public static JsonDocument buildPauseResult(PauseRequest.Result result) {
+        return JsonDocument.of(json -> {
+            json.writeStartObject().writeNumberProperty("checks", result.checks());
+            json.writeStringProperty(
+                    "until",
+                    result.until().map(new Timestamps(ZoneOffset.UTC)::format).orElse(null));
+            json.writeEndObject();
+        });
+    }
+
     /**
      * Builds the list of a job's refused pushes.
      *
@@ -106,9 +117,12 @@ public final class JobsV2 {
     private static void writeJob(JsonGenerator json, Job job, Timestamps timestamps) {
         json.writeStartObject();
         json.writeStringProperty("job", job.name());
+        writeUnlessEmpty(json, "display_name", job.displayName());
         json.writeStringProperty("state", job.state().lowerCaseName());
         json.writeStringProperty("explanation", job.explanation());
         json.writeNumberProperty("check_count", job.checkCount());
+        json.writeNumberProperty("paused_check_count", job.pausedCheckCount());
+        job.pause().ifPresent(pause -> writePause(json, pause, timestamps));
         json.writeNumberProperty("group_count", job.groupCount());
         json.writeNumberProperty("failing_group_count", job.failingCheckCount());
         json.writeStringProperty("push_time", job.pushTimeNanos() == 0 ? null : timestamps.format(job.pushTimeNanos()));
@@ -152,6 +166,9 @@ public final class JobsV2 {
         MetricJson.writeLabels(json, check.checkKey().labels());
         json.writeStringProperty("state", check.state().lowerCaseName());
         json.writeStringProperty("explanation", check.explanation());
+        check.pause().ifPresent(pause -> writePause(json, pause, timestamps));
+        check.usualDuration()
+                .ifPresent(duration -> json.writeNumberProperty("usual_duration_seconds", duration.toMillis() / 1e3));
         writeGroupingKey(json.writeName("last_group"), check.lastGroup());
         json.writeStringProperty(
                 "push_time", check.lastRunNanos() == 0 ? null : timestamps.format(check.lastRunNanos()));
@@ -169,6 +186,8 @@ public final class JobsV2 {
                 "running_since", check.runningSince().map(timestamps::format).orElse(null));
         json.writeName("runs").writeStartArray();
         check.runs().forEach(run -> writeRun(json, run, /* withOutput= */ true, timestamps));
+        json.writeEndArray().writeName("failures").writeStartArray();
+        check.failures().forEach(run -> writeRun(json, run, /* withOutput= */ true, timestamps));
         json.writeEndArray().writeName("description");
         check.pingSettings()
                 .ifPresentOrElse(description -> writePingSettings(json, description, timestamps), json::writeNull);
@@ -180,6 +199,17 @@ public final class JobsV2 {
                         .writeStringProperty("rule", advice.rule())
                         .writeEndObject());
         json.writeEndArray();
+        json.writeEndObject();
+    }
+
+    private static void writePause(JsonGenerator json, Job.ActivePause pause, Timestamps timestamps) {
+        json.writeName("pause").writeStartObject();
+        json.writeStringProperty("since", timestamps.format(pause.since()));
+        json.writeStringProperty("until", timestamps.format(pause.until()));
+        json.writeBooleanProperty("whole_job", pause.isWholeJob());
+        json.writeStringProperty("user", pause.user());
+        json.writeStringProperty("source", pause.source());
+        json.writeStringProperty("note", pause.note());
         json.writeEndObject();
     }
 

@@ -90,7 +90,11 @@ final class ListPages {
         if (page.isEmpty() && !layout.isUpToDate()) {
             PageResponse.sendUnconfirmed(ctx, layout, "job");
         } else if (page.isEmpty()) {
-            PageResponse.send(ctx, 404, PageRenderer.renderJobNotFound(layout, name));
+            PageResponse.send(
+                    ctx,
+                    404,
+                    PageRenderer.renderJobNotFound(
+                            layout, name, data.rejections().findForMissingJob(name)));
         } else if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(page.get()))) {
             PageResponse.send(ctx, 200, PageRenderer.renderJob(layout, page.get()));
         }

@@ -54,6 +54,11 @@ public final class PageAsset implements Handler {
         return assets;
     }
 
+    /** Loads the shell script that runs a job and reports it. */
+    public static PageAsset loadWrapper() {
+        return new PageAsset("docker/package/quorumgate-run", PlainResponse.PLAIN_TEXT);
+    }
+
     @Override
     public void handle(Context ctx) throws IOException {
         ctx.header("ETag", etag);

@@ -4,9 +4,11 @@ import dev.quorumgate.common.text.ControlCharacters;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.push.Ping;
 import dev.quorumgate.gateway.rules.JobSettingsParser;
+import dev.quorumgate.http.server.QueryString;
 import dev.quorumgate.http.server.RequestPath;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.rules.JobSettings;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,6 +22,14 @@ record PingParser(GroupingKey key, PingQuery url) {
     static PingParser forUrl(RequestPath requestPath, String rawQuery, String userAgent, NameRules nameRules) {
         PingPath path = PingPath.parse(requestPath, userAgent, nameRules);
         return new PingParser(path.key(), PingQuery.parse(rawQuery, path.result()));
+    }
+
+    /** Returns the job settings in the query of a push as a ping without a result, or empty if it tries to set none. */
+    static Optional<Ping> parseSettingsOfPush(GroupingKey key, String rawQuery) {
+        PingQuery query = new PingQuery(QueryString.parse(rawQuery), Optional.of(PingResult.LOG));
+        return Optional.of(new PingParser(key, query).parse())
+                .filter(ping -> !ping.settings().equals(JobSettings.NONE)
+                        || !ping.settingsError().isEmpty());
     }
 
     Ping parse() {

@@ -11,8 +11,10 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.regex.Pattern;
 
 /**
@@ -55,6 +57,7 @@ record PingPath(GroupingKey key, Optional<PingResult> result) {
         segments.replaceAll(String::strip);
         String first = segments.isEmpty() ? "" : segments.get(0);
         if (UUID.matcher(first).matches()) {
+            segments.set(0, first.toLowerCase(Locale.ROOT));
             segments.add(0, GroupingKey.JOB);
         } else if (PingKeys.isWellFormed(first) && hasSlug(segments)) {
             // The key is a secret at Healthchecks, and labels reach dashboards and notifications.

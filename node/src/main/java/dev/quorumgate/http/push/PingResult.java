@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 record PingResult(Command.Signal signal, int exitCode, Reason reason) {
     static final PingResult SUCCESS = new PingResult(Command.Signal.EXIT, 0);
     static final PingResult START = new PingResult(Command.Signal.START, 0);
+    static final PingResult LOG = new PingResult(Command.Signal.LOG, 0);
 
     /** The words that Healthchecks clients append to a URL. */
     private static final Set<String> HEALTHCHECKS_WORDS = Set.of("start", "log", "fail");

@@ -1,6 +1,7 @@
 package dev.quorumgate.http.push;
 
 import dev.quorumgate.common.text.Reason;
+import dev.quorumgate.gateway.push.Ping;
 import dev.quorumgate.gateway.push.Push;
 import dev.quorumgate.gateway.push.PushResult;
 import dev.quorumgate.gateway.push.PushService;
@@ -17,6 +18,7 @@ import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.command.Command;
 import io.javalin.http.Context;
 import io.javalin.http.Header;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.server.Request;
@@ -59,9 +61,12 @@ public final class PushHandler {
     private CompletableFuture<PushResult> submitPush(Context ctx, Command.Scope scope) {
         Client client = Requests.clientOf(ctx);
         try {
+            GroupingKey key = parseGroupingKey(ctx);
+            Optional<Ping> settings =
+                    Optional.ofNullable(ctx.queryString()).flatMap(query -> PingParser.parseSettingsOfPush(key, query));
             return service.push(
                     client,
-                    new Push(parseGroupingKey(ctx), scope, Requests.header(ctx, Header.CONTENT_TYPE)),
+                    new Push(key, scope, Requests.header(ctx, Header.CONTENT_TYPE), Optional.empty(), settings),
                     bodies.bodyOf(ctx));
         } catch (RequestException malformed) {
             return CompletableFuture.failedFuture(service.recordRefusal(client, malformed));

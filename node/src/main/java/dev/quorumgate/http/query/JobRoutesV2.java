@@ -4,6 +4,8 @@ import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.delete.GroupDeletion;
+import dev.quorumgate.gateway.delete.JobTarget;
+import dev.quorumgate.gateway.delete.PauseRequest;
 import dev.quorumgate.gateway.delete.Retirement;
 import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
@@ -20,12 +22,13 @@ import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.SelectorParser;
 import io.javalin.http.Context;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Handles the {@code /api/v2} routes that list jobs, retire jobs, and list refused pushes. */
+/** Handles the {@code /api/v2} routes that list, retire and pause jobs, and list refused pushes. */
 public final class JobRoutesV2 {
     private final LinearizableReads reads;
     private final Supplier<CompletableFuture<ClusterView>> memberReports;
@@ -58,11 +61,12 @@ public final class JobRoutesV2 {
     }
 
     public void retire(Context ctx) throws InvalidParameterException {
-        Parameters parameters =
-                QueryParameters.of(ctx, Retirement.JOB, Retirement.CHECK, "dry_run", GroupDeletion.EXPECTED_COUNT);
-        Retirement request = new Retirement(
-                parameters.singleValue(Retirement.JOB).orElse(""),
-                parameters.singleValue(Retirement.CHECK),
+        Parameters parameters = QueryParameters.of(
+                ctx, JobTarget.JOB, JobTarget.CHECK, SelectorParser.PARAMETER, "dry_run", GroupDeletion.EXPECTED_COUNT);
+        Retirement request = Retirement.of(
+                parameters.singleValue(JobTarget.JOB).orElse(""),
+                parameters.singleValue(JobTarget.CHECK),
+                parameters.singleValue(SelectorParser.PARAMETER).stream().toList(),
                 parameters.longValue(GroupDeletion.EXPECTED_COUNT, 0, Long.MAX_VALUE));
         Client client = Requests.clientOf(ctx);
         if (parameters.booleanValue("dry_run")) {
@@ -77,6 +81,31 @@ public final class JobRoutesV2 {
                             ctx, view -> deletions.retire(client, view, request, reader::readLinearizable))
                     .thenAccept(result -> JsonResponse.send(ctx, JobsV2.buildRetirementResult(result))));
         }
+    }
+
+    public void pause(Context ctx) throws InvalidParameterException {
+        Parameters parameters =
+                QueryParameters.of(ctx, JobTarget.JOB, JobTarget.CHECK, PauseRequest.DURATION, PauseRequest.NOTE);
+        setPause(
+                ctx,
+                PauseRequest.pause(
+                        parseTarget(parameters),
+                        parameters.singleValue(PauseRequest.DURATION).orElse(""),
+                        parameters.singleValue(PauseRequest.NOTE).orElse("")));
+    }
+
+    public void resume(Context ctx) throws InvalidParameterException {
+        setPause(ctx, PauseRequest.resume(parseTarget(QueryParameters.of(ctx, JobTarget.JOB, JobTarget.CHECK))));
+    }
+
+    private static JobTarget parseTarget(Parameters parameters) throws InvalidParameterException {
+        return new JobTarget(parameters.singleValue(JobTarget.JOB).orElse(""), parameters.singleValue(JobTarget.CHECK));
+    }
+
+    private void setPause(Context ctx, PauseRequest request) {
+        Client client = Requests.clientOf(ctx);
+        ctx.future(() -> reads.readThenMutate(ctx, view -> deletions.pause(client, view, request))
+                .thenAccept(result -> JsonResponse.send(ctx, JobsV2.buildPauseResult(result))));
     }
 
     /**

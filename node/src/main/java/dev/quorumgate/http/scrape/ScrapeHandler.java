@@ -4,7 +4,6 @@ import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
@@ -30,7 +29,6 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -188,8 +186,7 @@ public final class ScrapeHandler implements Handler {
             nodeFamilies.addAll(metrics.collect());
             nodeFamilies.add(metrics.buildWebInfoGauge(Requests.baseUrl(ctx, web)));
         } else if (sections.contains(JOBS)) {
-            nodeFamilies.addAll(NodeMetrics.collectJobMetrics(
-                    JobProblems.of(view, Requests.permissions(ctx, view), Instant.now())));
+            nodeFamilies.addAll(metrics.collectJobMetrics(view, Requests.permissions(ctx, view)));
             nodeFamilies.add(metrics.buildWebInfoGauge(Requests.baseUrl(ctx, web)));
         }
         if (sections.contains(NODE) || stale) {

@@ -111,4 +111,13 @@ record AccessCheck(Permissions permissions, EntryWorkLimiter work) implements Co
     public Optional<String> visitResume(Command.Resume resume) {
         return Optional.empty();
     }
+
+    @Override
+    public Optional<String> visitSetPauses(Command.SetPauses pauses) {
+        return pauses.checks().isEmpty()
+                ? permissions.checkForJob(Permission.DELETE, pauses.job())
+                : pauses.checks().stream()
+                        .flatMap(check -> permissions.checkForGroup(Permission.DELETE, check.group()).stream())
+                        .findFirst();
+    }
 }

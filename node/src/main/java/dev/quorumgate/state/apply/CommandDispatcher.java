@@ -153,4 +153,9 @@ record CommandDispatcher(EntryContext entry, Caller caller) implements Command.V
                 .or(() -> backlog.findResult(resume.id()).map(Backlog.Result::toOutcome))
                 .orElseGet(Outcome.RetryTooLate::new);
     }
+
+    @Override
+    public Outcome visitSetPauses(Command.SetPauses pauses) {
+        return new PauseExecutor(entry, pauses).apply();
+    }
 }

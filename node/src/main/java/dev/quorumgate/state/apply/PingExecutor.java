@@ -100,6 +100,12 @@ final class PingExecutor {
                             caller.userNames());
             return Objects.requireNonNull(refusal).toOutcome(0);
         }
+        runs.pings()
+                .lastFinishedRun()
+                .filter(run -> ping.signal().isRunEnd() && run.isFailure())
+                .ifPresent(failure -> entry.history()
+                        .failures()
+                        .add(key, failure, runs.pings().output()));
         return recordRunAndSettings(stored, runs, refusal);
     }
 

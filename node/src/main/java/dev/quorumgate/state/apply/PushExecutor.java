@@ -42,6 +42,13 @@ final class PushExecutor {
 
     Outcome applyPush(Command.Push push) {
         Outcome outcome = applyAtomically(List.of(push), caller.sequence());
+        if (outcome instanceof Outcome.Accepted
+                && push.settings().isPresent()
+                && entry.format().storesPushSettings()) {
+            Outcome ofSettings = new PingExecutor(entry, caller, push.settings().get()).apply();
+            // The metrics are stored, so only a warning about the settings can change the outcome.
+            outcome = outcome.equals(Outcome.ACCEPTED) && ofSettings instanceof Outcome.Accepted ? ofSettings : outcome;
+        }
         if (!outcome.equals(Outcome.ACCEPTED) || push.scope() != Command.Scope.GROUP) {
             return outcome;
         }

@@ -5,7 +5,9 @@ import dev.quorumgate.metrics.model.MetricType;
 import dev.quorumgate.state.delta.EntryFormat;
 import dev.quorumgate.state.delta.GroupsDelta;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.runs.GroupFailures;
 import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.runs.Pause;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.senders.Sender;
@@ -132,6 +134,14 @@ public final class ViewBuilder {
 
     public void addGroupTombstone(Group group) {
         history = history.with(history.tombstones().with(group));
+    }
+
+    public void addFailures(GroupFailures failures) {
+        history = history.with(history.failures().with(failures));
+    }
+
+    public void addPause(Pause pause) {
+        history = history.with(history.pauses().with(pause));
     }
 
     public void addProposer(AppliedBatches.Proposer proposer) {

@@ -14,6 +14,7 @@ import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.Selection;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -67,6 +68,8 @@ public sealed interface Command {
         R visitRequest(Request request);
 
         R visitKeyedPush(KeyedPush keyed);
+
+        R visitSetPauses(SetPauses pauses);
     }
 
     /** A command with any number of items, which {@code MultiEntryCommandRunner} sends in chunks. */
@@ -151,6 +154,7 @@ public sealed interface Command {
      * @param limits the cardinality limits, which apply even to an unchecked push
      * @param source the client's address as {@code host:port}, for the failure record and {@code RecentPushers}
      * @param imported the import metadata, or empty if the push is not an import
+     * @param settings a ping without a result or output, which stores the job settings in the URL of an accepted push
      */
     record Push(
             GroupingKey key,
@@ -159,10 +163,26 @@ public sealed interface Command {
             boolean checked,
             StoreLimits limits,
             String source,
-            Optional<ImportMetadata> imported)
+            Optional<ImportMetadata> imported,
+            Optional<Ping> settings)
             implements Command {
         public Push {
             families = List.copyOf(families);
+        }
+
+        public Push(
+                GroupingKey key,
+                List<MetricFamily> families,
+                Scope scope,
+                boolean checked,
+                StoreLimits limits,
+                String source,
+                Optional<ImportMetadata> imported) {
+            this(key, families, scope, checked, limits, source, imported, Optional.empty());
+        }
+
+        public Push withSettings(Optional<Ping> ping) {
+            return new Push(key, families, scope, checked, limits, source, imported, ping);
         }
 
         /** Returns a copy of this push that is marked as an import, with the source gateway's timestamps. */
@@ -524,6 +544,31 @@ public sealed interface Command {
             return visitor.visitRestoreSeries(this);
         }
     }
+
+    /**
+     * Pauses or resumes a job, or some of its checks. Only log format 14 and later have this command.
+     *
+     * @param checks the checks, or an empty list for the whole job. Resuming a job also resumes each of its checks
+     * @param duration how long the pause lasts, in whole milliseconds, or zero to resume
+     */
+    record SetPauses(String job, List<PausedCheck> checks, Duration duration, String user, String source, String note)
+            implements Command {
+        public SetPauses {
+            checks = List.copyOf(checks);
+        }
+
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.visitSetPauses(this);
+        }
+    }
+
+    /**
+     * A check in {@link SetPauses}.
+     *
+     * @param group one of its groups, for the permission check, because a check's key may lack labels that grants select
+     */
+    record PausedCheck(GroupingKey key, GroupingKey group) {}
 
     /**
      * Replaces the rules document.

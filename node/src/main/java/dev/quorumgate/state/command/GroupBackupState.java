@@ -16,6 +16,7 @@ import java.util.SortedMap;
  * @param runGauges the values of the gauges that pings set, by name
  * @param runs the runs reported by pings and the runs reported by pushes, each oldest first
  * @param output the log output of the last failed run
+ * @param failures the failure history, oldest first. It has no effect before log format 14
  * @param replacedBy the host that sent the last PUT, or empty if there was none
  * @param oldestPushNanos the push time of the oldest family in the whole group
  * @param isTombstone true if only the group's runs remained, because it had expired or its job had deleted it
@@ -30,6 +31,7 @@ public record GroupBackupState(
         Map<String, Double> runGauges,
         List<SavedRun> runs,
         String output,
+        List<SavedFailure> failures,
         Reason failureReason,
         String failureSource,
         String replacedBy,
@@ -68,6 +70,9 @@ public record GroupBackupState(
             String detail,
             String source,
             String host) {}
+
+    /** The backup form of a {@code FailedRun}. */
+    public record SavedFailure(SavedRun run, String output) {}
 
     /** The backup form of {@code PingSettings}. */
     public record SavedSettings(JobSettings settings, String source, long sinceNanos, long latestNanos) {}

@@ -135,7 +135,7 @@ public final class PushCommands {
                 metric.timestamp().orElseThrow().toString(),
                 Reason.ofPublic(
                         metric.isTimestampLikelyPartOfValue()
-                                ? "without blanks between its digits"
+                                ? "without spaces between its digits"
                                 : "or start the gateway with --push.drop-timestamps"));
     }
 

@@ -18,9 +18,17 @@ public record TableQuota(long trashBytes, long senderBytes, long keys, long borr
     public static final TableQuota UNLIMITED =
             new TableQuota(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
 
+    /** Keeps the failure history small in a heap that has little to spare. */
+    private static final long SMALL_HEAP_RESERVE_BYTES = 2 << 20;
+
     /** Creates a quota under which senders borrow no memory. */
     public TableQuota(long trashBytes, long senderBytes, long keys) {
         this(trashBytes, senderBytes, keys, 0);
+    }
+
+    /** Returns the size limit for the failure history, which follows from that of the trash. Part of the log format. */
+    public long failureBytes() {
+        return Math.max(trashBytes / 8, trashBytes / 4 * 3 - SMALL_HEAP_RESERVE_BYTES);
     }
 
     public long senderBytesMax() {

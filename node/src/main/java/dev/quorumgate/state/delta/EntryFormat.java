@@ -507,6 +507,16 @@ public final class EntryFormat {
         return number >= LogFormat.FAIR_SHARES;
     }
 
+    /** Returns whether each group's latest failures are kept. Older entries keep only its latest runs. */
+    public boolean keepsFailureHistory() {
+        return number >= LogFormat.FAIR_SHARES;
+    }
+
+    /** Returns whether the job settings in a push's URL are stored. Older entries ignore them. */
+    public boolean storesPushSettings() {
+        return number >= LogFormat.FAIR_SHARES;
+    }
+
     /** Returns the value of {@link StateView#storedFormat} after the entry is applied. */
     public int storedFormat() {
         return number >= LogFormat.FITTING_KEYS ? number : 0;

@@ -9,8 +9,10 @@ import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.runs.FailureHistory;
 import dev.quorumgate.state.runs.JobRunCounterTable;
 import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.runs.Pauses;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.runs.Run;
@@ -64,6 +66,7 @@ public final class HistoryDelta {
     private final TableQuota quota;
     private final long timeNanos;
     private final TrashDelta trash;
+    private final FailuresDelta failures;
 
     /** The jobs that may have lost their last group. */
     private final Set<String> possiblyEmptyJobs = new TreeSet<>();
@@ -80,6 +83,7 @@ public final class HistoryDelta {
         this.timeNanos = timeNanos;
         this.format = groups.format();
         this.trash = new TrashDelta(history.trash(), groups, trashBytesMax, timeNanos, this::onGroupRemoved);
+        this.failures = new FailuresDelta(this, groups, timeNanos);
         this.quota = quota;
         evictOldestRows();
     }
@@ -90,6 +94,9 @@ public final class HistoryDelta {
                 && !work.hasUsedUnits(2 * EVICTION_STEPS_MAX)) {
             work.spend(KEY_STEPS, 0);
             history = history.with(evictOneKey(history.idempotencyKeys()));
+        }
+        while (failures.isOverQuota() && !work.hasUsedUnits(2 * EVICTION_STEPS_MAX)) {
+            failures.evictOne();
         }
         long senderBytesMax = format.remembersEachWriter() ? quota.senderBytesMax() : quota.senderBytes();
         while ((history.senders().bytes() > senderBytesMax || canUncrowdSenders())
@@ -136,6 +143,26 @@ public final class HistoryDelta {
 
     public TrashDelta trash() {
         return trash;
+    }
+
+    public FailuresDelta failures() {
+        return failures;
+    }
+
+    FailureHistory failureHistory() {
+        return history.failures();
+    }
+
+    void setFailureHistory(FailureHistory next) {
+        history = history.with(next);
+    }
+
+    public Pauses pauses() {
+        return history.pauses();
+    }
+
+    public void setPauses(Pauses next) {
+        history = history.with(next);
     }
 
     public History savepoint() {
@@ -190,7 +217,7 @@ public final class HistoryDelta {
 
     /**
      * Clears everything except the rules that lets a job exist without groups: refused pushes, group tombstones and run
-     * counters.
+     * counters. Also ends all pauses.
      */
     public void wipe() {
         work.spendExempt(history.runCounters().byJob().size(), 0);
@@ -199,7 +226,10 @@ public final class HistoryDelta {
                 .forEachEntry(
                         (job, counters) -> counters.jobWideSettings().ifPresent(any -> possiblyEmptyJobs.add(job)));
         history.tombstones().byKey().forEachEntry((key, group) -> onTombstoneRemoved(group));
-        history = history.with(RefusedGroups.EMPTY).with(GroupTombstones.EMPTY).with(JobRunCounterTable.EMPTY);
+        history = history.with(RefusedGroups.EMPTY)
+                .with(GroupTombstones.EMPTY)
+                .with(JobRunCounterTable.EMPTY)
+                .with(Pauses.EMPTY);
     }
 
     public JobRunCounterTable runCounters() {
@@ -294,6 +324,7 @@ public final class HistoryDelta {
     }
 
     private void onTombstoneRemoved(Group tombstone) {
+        failures.onPossiblyGone(tombstone.key());
         if (tombstone.runs().pingSettings().isPresent() || keepsJobHistory(tombstone)) {
             onGroupRemoved(tombstone.key());
         }
@@ -372,6 +403,7 @@ public final class HistoryDelta {
 
     /** Records the deletion or expiry time of an imported group, and clears the group's refused push. */
     public void recordDeletion(GroupingKey key) {
+        failures.onPossiblyGone(key);
         if (history.imports().byKeyHash().get(key.hash64()) != null) {
             ImportedKeys.Entry record = findImportRecord(key);
             ImportedKeys.SourceVersion version =
@@ -387,6 +419,7 @@ public final class HistoryDelta {
      */
     public void onGroupRemoved(GroupingKey key) {
         possiblyEmptyJobs.add(key.job());
+        failures.onPossiblyGone(key);
     }
 
     /** Returns the accepted request with the given idempotency key, or empty if the key is unknown or expired. */
@@ -418,6 +451,7 @@ public final class HistoryDelta {
 
     /** Drops the history of jobs that no longer exist, and returns the history after the batch. */
     public History finish() {
+        failures.finish();
         history = savepoint();
         if (groups.rules().version() != baseView.rules().version()) {
             Rules oldRules = baseView.rules().document();

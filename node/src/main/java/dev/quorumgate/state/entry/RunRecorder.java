@@ -61,9 +61,10 @@ public final class RunRecorder {
             if (push.scope() == Command.Scope.GROUP && !group.hasExports()) {
                 runs = runs.with(ProcessHistory.NONE);
             }
-            delta.setRuns(
-                    group,
-                    evaluateFailureConditions(push, key, runs).map(runs::with).orElse(runs));
+            Optional<Run> result = evaluateFailureConditions(push, key, runs);
+            result.filter(Run::isFailure)
+                    .ifPresent(failure -> history.failures().add(key, failure, ""));
+            delta.setRuns(group, result.map(runs::with).orElse(runs));
         }
     }
 
@@ -107,10 +108,12 @@ public final class RunRecorder {
             long progressSeconds = recorded.map(Run::progressSeconds)
                     .filter(seconds -> seconds != 0 && !hasProgressed)
                     .orElse(TimeUnit.NANOSECONDS.toSeconds(timeNanos));
-            runs = runs.with(runs.processes()
+            ProcessHistory processes = runs.processes()
                     .with(
                             recordsProgress ? run.withProgressAt(progressSeconds) : run,
-                            delta.format().supportsRunHosts()));
+                            delta.format().supportsRunHosts());
+            keepEvictedFailures(key, runs.processes(), processes);
+            runs = runs.with(processes);
         }
         if (pushStatus.isPresent()
                 && (pushStatus.get() == Run.Kind.REFUSED
@@ -118,6 +121,17 @@ public final class RunRecorder {
             runs = runs.with(Run.ofPush(pushStatus.get(), timeNanos, 0, "", run.source()));
         }
         delta.setRuns(group, runs);
+    }
+
+    /** A process can change its result with every export, so its failure is final only once it leaves the group's runs. */
+    private void keepEvictedFailures(GroupingKey key, ProcessHistory before, ProcessHistory after) {
+        for (Run run : before.runs()) {
+            if (run.isFailure()
+                    && !ProcessHistory.isResultPending(run, timeNanos)
+                    && after.find(run.id()).isEmpty()) {
+                history.failures().add(key, run, "");
+            }
+        }
     }
 
     private boolean appliesTo(FailureCondition condition, MetricFamily family) {
@@ -199,6 +213,7 @@ public final class RunRecorder {
         if (group != null) {
             history.clearRefusal(key);
             delta.setRuns(group, runsOf(group).with(refusal));
+            history.failures().add(key, refusal, "");
         } else {
             delta.workMeter().spend(EVICTION_STEPS, 0);
             history.recordRefusal(new RefusedGroups.Entry(key, refusal, Hash64.of(String.join("\n", userNames))));

@@ -159,6 +159,11 @@ public final class BackupImportExecutor {
         Optional<JobRunCounters.JobWideSettings> jobSettings = saved.jobSettings()
                 .map(savedSettings -> new JobRunCounters.JobWideSettings(
                         savedSettings.settings(), push.key(), savedSettings.source(), savedSettings.sinceNanos()));
+        for (GroupBackupState.SavedFailure failure : saved.failures()) {
+            toRun(failure.run())
+                    .ifPresent(run -> history.failures()
+                            .add(push.key(), run, Utf16.lastChars(failure.output(), PingHistory.OUTPUT_LENGTH_MAX)));
+        }
         new RunHistoryRestorer(history)
                 .restore(group, new DeletedGroup.UndoState(location, Optional.empty(), jobSettings), isStored);
         return (jobSettings.isPresent() && !hadSettings) || (!hadRuns && history.findTombstone(push.key()) != null);
@@ -189,20 +194,22 @@ public final class BackupImportExecutor {
                 .build();
     }
 
+    private Optional<Run> toRun(GroupBackupState.SavedRun run) {
+        return Run.Kind.of(run.kind())
+                .map(kind -> new Run(
+                        kind,
+                        run.timeNanos(),
+                        run.startNanos(),
+                        run.id(),
+                        run.value(),
+                        run.detail(),
+                        run.source(),
+                        restoresFullState ? run.host() : ""));
+    }
+
     private RunHistory buildRunHistory() {
-        List<Run> savedRuns = saved.runs().stream()
-                .flatMap(run -> Run.Kind.of(run.kind())
-                        .map(kind -> new Run(
-                                kind,
-                                run.timeNanos(),
-                                run.startNanos(),
-                                run.id(),
-                                run.value(),
-                                run.detail(),
-                                run.source(),
-                                restoresFullState ? run.host() : ""))
-                        .stream())
-                .toList();
+        List<Run> savedRuns =
+                saved.runs().stream().flatMap(run -> toRun(run).stream()).toList();
         return new RunHistory(
                 new PingHistory(
                         savedRuns.stream().filter(Run::isPing).toList(),

@@ -12,6 +12,7 @@ record RunHistoryRestorer(HistoryDelta history) {
      * @param isStored true if the runs were merged into a stored group, so that only the job settings are restored
      */
     void restore(Group group, DeletedGroup.UndoState undoState, boolean isStored) {
+        history.failures().onRestored(group.key());
         Group existing = history.findTombstone(group.key());
         // A deletion by selector leaves the same runs behind, but no longer expects the group.
         boolean isReplaceable =

@@ -214,6 +214,14 @@ public final class Permissions {
                                         .orElse(""));
     }
 
+    /** Returns an error message unless a single grant gives the permission for every group of a job. */
+    public Optional<String> checkForJob(Permission permission, String job) {
+        return isAllowedForJob(permission, job)
+                ? Optional.empty()
+                : formatDenial(
+                        permission, " for all groups of job \"" + Utf16.truncate(job, DISPLAYED_KEY_LENGTH_MAX) + "\"");
+    }
+
     /**
      * Returns an error message unless the client has the permission for all groups, as requests that affect all groups
      * or the node require.

@@ -4,7 +4,9 @@ import dev.quorumgate.common.text.CodePointOrder;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.command.TableQuota;
+import dev.quorumgate.state.runs.FailureHistory;
 import dev.quorumgate.state.runs.JobRunCounterTable;
+import dev.quorumgate.state.runs.Pauses;
 import dev.quorumgate.state.runs.PushHistory;
 import dev.quorumgate.state.runs.RefusedGroups;
 import dev.quorumgate.state.senders.Senders;
@@ -26,7 +28,9 @@ public final class History {
             RefusedGroups.EMPTY,
             Senders.EMPTY,
             JobRunCounterTable.EMPTY,
-            GroupTombstones.EMPTY);
+            GroupTombstones.EMPTY,
+            FailureHistory.EMPTY,
+            Pauses.EMPTY);
 
     private final SortedTree<String, PushHistory> jobs;
     private final long jobsHash;
@@ -38,6 +42,8 @@ public final class History {
     private final Senders senders;
     private final JobRunCounterTable runCounters;
     private final GroupTombstones tombstones;
+    private final FailureHistory failures;
+    private final Pauses pauses;
 
     private History(
             SortedTree<String, PushHistory> jobs,
@@ -49,7 +55,9 @@ public final class History {
             RefusedGroups refusedGroups,
             Senders senders,
             JobRunCounterTable runCounters,
-            GroupTombstones tombstones) {
+            GroupTombstones tombstones,
+            FailureHistory failures,
+            Pauses pauses) {
         this.jobs = jobs;
         this.jobsHash = jobsHash;
         this.trash = trash;
@@ -60,6 +68,8 @@ public final class History {
         this.senders = senders;
         this.runCounters = runCounters;
         this.tombstones = tombstones;
+        this.failures = failures;
+        this.pauses = pauses;
     }
 
     /**
@@ -102,6 +112,14 @@ public final class History {
         return tombstones;
     }
 
+    public FailureHistory failures() {
+        return failures;
+    }
+
+    public Pauses pauses() {
+        return pauses;
+    }
+
     /** Returns the quota currently used by the trash, the senders and the idempotency keys. */
     public TableQuota usedQuota() {
         return new TableQuota(
@@ -126,7 +144,9 @@ public final class History {
                 + refusedGroups.hash()
                 + senders.hash()
                 + runCounters.hash()
-                + tombstones.hash();
+                + tombstones.hash()
+                + failures.hash()
+                + pauses.hash();
     }
 
     public History with(Trash next) {
@@ -140,42 +160,153 @@ public final class History {
                 refusedGroups,
                 senders,
                 runCounters,
-                tombstones);
+                tombstones,
+                failures,
+                pauses);
     }
 
     public History with(IdempotencyKeys next) {
         return new History(
-                jobs, jobsHash, trash, next, batches, imports, refusedGroups, senders, runCounters, tombstones);
+                jobs,
+                jobsHash,
+                trash,
+                next,
+                batches,
+                imports,
+                refusedGroups,
+                senders,
+                runCounters,
+                tombstones,
+                failures,
+                pauses);
     }
 
     public History with(AppliedBatches next) {
         return new History(
-                jobs, jobsHash, trash, idempotencyKeys, next, imports, refusedGroups, senders, runCounters, tombstones);
+                jobs,
+                jobsHash,
+                trash,
+                idempotencyKeys,
+                next,
+                imports,
+                refusedGroups,
+                senders,
+                runCounters,
+                tombstones,
+                failures,
+                pauses);
     }
 
     public History with(ImportedKeys next) {
         return new History(
-                jobs, jobsHash, trash, idempotencyKeys, batches, next, refusedGroups, senders, runCounters, tombstones);
+                jobs,
+                jobsHash,
+                trash,
+                idempotencyKeys,
+                batches,
+                next,
+                refusedGroups,
+                senders,
+                runCounters,
+                tombstones,
+                failures,
+                pauses);
     }
 
     public History with(RefusedGroups next) {
         return new History(
-                jobs, jobsHash, trash, idempotencyKeys, batches, imports, next, senders, runCounters, tombstones);
+                jobs,
+                jobsHash,
+                trash,
+                idempotencyKeys,
+                batches,
+                imports,
+                next,
+                senders,
+                runCounters,
+                tombstones,
+                failures,
+                pauses);
     }
 
     public History with(Senders next) {
         return new History(
-                jobs, jobsHash, trash, idempotencyKeys, batches, imports, refusedGroups, next, runCounters, tombstones);
+                jobs,
+                jobsHash,
+                trash,
+                idempotencyKeys,
+                batches,
+                imports,
+                refusedGroups,
+                next,
+                runCounters,
+                tombstones,
+                failures,
+                pauses);
     }
 
     public History with(JobRunCounterTable next) {
         return new History(
-                jobs, jobsHash, trash, idempotencyKeys, batches, imports, refusedGroups, senders, next, tombstones);
+                jobs,
+                jobsHash,
+                trash,
+                idempotencyKeys,
+                batches,
+                imports,
+                refusedGroups,
+                senders,
+                next,
+                tombstones,
+                failures,
+                pauses);
     }
 
     public History with(GroupTombstones next) {
         return new History(
-                jobs, jobsHash, trash, idempotencyKeys, batches, imports, refusedGroups, senders, runCounters, next);
+                jobs,
+                jobsHash,
+                trash,
+                idempotencyKeys,
+                batches,
+                imports,
+                refusedGroups,
+                senders,
+                runCounters,
+                next,
+                failures,
+                pauses);
+    }
+
+    public History with(FailureHistory next) {
+        return new History(
+                jobs,
+                jobsHash,
+                trash,
+                idempotencyKeys,
+                batches,
+                imports,
+                refusedGroups,
+                senders,
+                runCounters,
+                tombstones,
+                next,
+                pauses);
+    }
+
+    public History with(Pauses next) {
+        return new History(
+                jobs,
+                jobsHash,
+                trash,
+                idempotencyKeys,
+                batches,
+                imports,
+                refusedGroups,
+                senders,
+                runCounters,
+                tombstones,
+                failures,
+                next);
     }
 
     public History withJob(String job, PushHistory pushes) {
@@ -189,7 +320,9 @@ public final class History {
                 refusedGroups,
                 senders,
                 runCounters,
-                tombstones);
+                tombstones,
+                failures,
+                pauses);
     }
 
     public History withoutJob(String job) {
@@ -203,7 +336,9 @@ public final class History {
                 refusedGroups,
                 senders,
                 runCounters,
-                tombstones);
+                tombstones,
+                failures,
+                pauses);
     }
 
     private long hashWithoutJob(String job) {

@@ -15,10 +15,12 @@ import dev.quorumgate.proto.log.Ping;
 import dev.quorumgate.proto.log.Push;
 import dev.quorumgate.proto.log.RecordFailure;
 import dev.quorumgate.proto.log.RestoreSeries;
+import dev.quorumgate.proto.log.SetPauses;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.InvalidSelectorException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -131,6 +133,7 @@ final class CommandDecoder {
                         command.getExpire().getElapsedNanos(),
                         decodeKeys(command.getExpire().getKeysList()));
             case RESUME -> new Command.Resume(command.getResume().getId());
+            case SET_PAUSES -> decode(command.getSetPauses());
             case KIND_NOT_SET -> throw unknownContentError("a command");
         };
     }
@@ -151,7 +154,19 @@ final class CommandDecoder {
                 change.getHasMore());
     }
 
-    private Command decode(Ping ping) throws IOException {
+    private static Command decode(SetPauses pauses) {
+        return new Command.SetPauses(
+                pauses.getJob(),
+                pauses.getChecksList().stream()
+                        .map(check -> new Command.PausedCheck(decode(check.getKey()), decode(check.getGroup())))
+                        .toList(),
+                Duration.ofMillis(pauses.getDurationMillis()),
+                pauses.getUser(),
+                pauses.getSource(),
+                pauses.getNote());
+    }
+
+    private Command.Ping decode(Ping ping) throws IOException {
         Command.Signal signal = switch (ping.getSignal()) {
             case START -> Command.Signal.START;
             case LOG -> Command.Signal.LOG;
@@ -250,7 +265,8 @@ final class CommandDecoder {
                                         ? Optional.of(GroupBackupStateCodec.decode(
                                                 push.getImported().getSaved()))
                                         : Optional.empty()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                push.hasSettings() ? Optional.of(decode(push.getSettings())) : Optional.empty());
     }
 
     private Command decode(DeleteMatching delete) throws IOException {

@@ -18,6 +18,7 @@ import dev.quorumgate.proto.log.RecordFailure;
 import dev.quorumgate.proto.log.Restore;
 import dev.quorumgate.proto.log.RestoreSeries;
 import dev.quorumgate.proto.log.Resume;
+import dev.quorumgate.proto.log.SetPauses;
 import dev.quorumgate.proto.log.Wipe;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.rules.StoreLimits;
@@ -67,24 +68,27 @@ final class CommandEncoder implements Command.Visitor<dev.quorumgate.proto.log.C
 
     @Override
     public dev.quorumgate.proto.log.Command visitPing(Command.Ping ping) {
-        return newCommandBuilder()
-                .setPing(Ping.newBuilder()
-                        .setKey(encode(ping.key()))
-                        .setSignal(Ping.Signal.valueOf(ping.signal().name()))
-                        .setExitCode(ping.exitCode())
-                        .setRunId(ping.runId())
-                        .setOutput(ping.output())
-                        .setSettings(RulesCodec.encodeSettings(ping.settings()))
-                        .setHost(ping.host())
-                        .setMistake(ping.error().text())
-                        .setTypedMistake(ping.error().storedIfTyped())
-                        .setScheduleError(ping.scheduleError().text())
-                        .setTypedScheduleError(ping.scheduleError().storedIfTyped())
-                        .setFailureReason(ping.failureReason().text())
-                        .setTypedFailureReason(ping.failureReason().storedIfTyped())
-                        .setChecked(ping.checked())
-                        .setLimits(encode(ping.limits()))
-                        .setSource(ping.source()))
+        return newCommandBuilder().setPing(encode(ping)).build();
+    }
+
+    private static Ping encode(Command.Ping ping) {
+        return Ping.newBuilder()
+                .setKey(encode(ping.key()))
+                .setSignal(Ping.Signal.valueOf(ping.signal().name()))
+                .setExitCode(ping.exitCode())
+                .setRunId(ping.runId())
+                .setOutput(ping.output())
+                .setSettings(RulesCodec.encodeSettings(ping.settings()))
+                .setHost(ping.host())
+                .setMistake(ping.error().text())
+                .setTypedMistake(ping.error().storedIfTyped())
+                .setScheduleError(ping.scheduleError().text())
+                .setTypedScheduleError(ping.scheduleError().storedIfTyped())
+                .setFailureReason(ping.failureReason().text())
+                .setTypedFailureReason(ping.failureReason().storedIfTyped())
+                .setChecked(ping.checked())
+                .setLimits(encode(ping.limits()))
+                .setSource(ping.source())
                 .build();
     }
 
@@ -214,6 +218,20 @@ final class CommandEncoder implements Command.Visitor<dev.quorumgate.proto.log.C
         return request.command().accept(this).toBuilder().setClient(client).build();
     }
 
+    @Override
+    public dev.quorumgate.proto.log.Command visitSetPauses(Command.SetPauses pauses) {
+        SetPauses.Builder encoded = SetPauses.newBuilder()
+                .setJob(pauses.job())
+                .setDurationMillis(pauses.duration().toMillis())
+                .setUser(pauses.user())
+                .setSource(pauses.source())
+                .setNote(pauses.note());
+        pauses.checks()
+                .forEach(check ->
+                        encoded.addChecksBuilder().setKey(encode(check.key())).setGroup(encode(check.group())));
+        return newCommandBuilder().setSetPauses(encoded).build();
+    }
+
     private static dev.quorumgate.proto.log.Command.Builder newCommandBuilder() {
         return dev.quorumgate.proto.log.Command.newBuilder();
     }
@@ -234,6 +252,7 @@ final class CommandEncoder implements Command.Visitor<dev.quorumgate.proto.log.C
                 .flatMap(Command.ImportMetadata::backupState)
                 .ifPresent(backupState ->
                         encoded.getImportedBuilder().setSaved(GroupBackupStateCodec.encode(backupState)));
+        push.settings().ifPresent(ping -> encoded.setSettings(encode(ping)));
         if (!push.limits().equals(StoreLimits.UNLIMITED)) {
             encoded.setLimits(encode(push.limits()));
         }

@@ -50,18 +50,37 @@ public final class GroupBackupStateCodec {
                         .setLastNanos(intervals.lastNanos())
                         .setPauseSeconds(intervals.gapSeconds())
                         .setEarlierPauseSeconds(intervals.earlierGapSeconds()));
-        for (GroupBackupState.SavedRun run : saved.runs()) {
-            encoded.addRunsBuilder()
-                    .setKind(run.kind())
-                    .setTimeNanos(run.timeNanos())
-                    .setStartNanos(run.startNanos())
-                    .setId(run.id())
-                    .setValue(run.value())
-                    .setDetail(run.detail())
-                    .setSource(run.source())
-                    .setHost(run.host());
-        }
+        saved.runs().forEach(run -> encoded.addRuns(encode(run)));
+        saved.failures()
+                .forEach(failure -> encoded.addFailuresBuilder()
+                        .setRun(encode(failure.run()))
+                        .setOutput(failure.output()));
         return encoded.build();
+    }
+
+    private static dev.quorumgate.proto.log.SavedGroup.Run encode(GroupBackupState.SavedRun run) {
+        return dev.quorumgate.proto.log.SavedGroup.Run.newBuilder()
+                .setKind(run.kind())
+                .setTimeNanos(run.timeNanos())
+                .setStartNanos(run.startNanos())
+                .setId(run.id())
+                .setValue(run.value())
+                .setDetail(run.detail())
+                .setSource(run.source())
+                .setHost(run.host())
+                .build();
+    }
+
+    private static GroupBackupState.SavedRun decode(dev.quorumgate.proto.log.SavedGroup.Run run) {
+        return new GroupBackupState.SavedRun(
+                run.getKind(),
+                run.getTimeNanos(),
+                run.getStartNanos(),
+                run.getId(),
+                run.getValue(),
+                run.getDetail(),
+                run.getSource(),
+                run.getHost());
     }
 
     public static GroupBackupState decode(ByteString encoded) throws InvalidProtocolBufferException {
@@ -79,18 +98,12 @@ public final class GroupBackupStateCodec {
                 saved.getFamilyOriginsMap().entrySet().stream()
                         .collect(Collectors.toMap(Map.Entry::getKey, origin -> FamilyOrigin.of(origin.getValue()))),
                 saved.getRunGaugesMap(),
-                saved.getRunsList().stream()
-                        .map(run -> new GroupBackupState.SavedRun(
-                                run.getKind(),
-                                run.getTimeNanos(),
-                                run.getStartNanos(),
-                                run.getId(),
-                                run.getValue(),
-                                run.getDetail(),
-                                run.getSource(),
-                                run.getHost()))
-                        .toList(),
+                saved.getRunsList().stream().map(GroupBackupStateCodec::decode).toList(),
                 saved.getOutput(),
+                saved.getFailuresList().stream()
+                        .map(failure ->
+                                new GroupBackupState.SavedFailure(decode(failure.getRun()), failure.getOutput()))
+                        .toList(),
                 new Reason(saved.getFailureReason()),
                 saved.getFailureSource(),
                 saved.getReplacedBy(),

@@ -10,6 +10,7 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.metrics.sum.CumulativeToDelta;
 import dev.quorumgate.metrics.sum.TotalTimestamps;
 import dev.quorumgate.proto.client.Metric;
+import dev.quorumgate.proto.store.FailuresRecord;
 import dev.quorumgate.proto.store.FamilyRecord;
 import dev.quorumgate.proto.store.ForgottenRecord;
 import dev.quorumgate.proto.store.GroupRecord;
@@ -18,6 +19,7 @@ import dev.quorumgate.proto.store.JobRecord;
 import dev.quorumgate.proto.store.KeyRecord;
 import dev.quorumgate.proto.store.LedgerRecord;
 import dev.quorumgate.proto.store.MetaRecord;
+import dev.quorumgate.proto.store.PauseRecord;
 import dev.quorumgate.proto.store.RefusedRecord;
 import dev.quorumgate.proto.store.RulesRecord;
 import dev.quorumgate.proto.store.RunRecord;
@@ -109,6 +111,8 @@ public final class RewoundRecords implements RecordCursor {
             case StoreKeys.IDEMPOTENCY_KEY -> rewindAndSerialize(KeyRecord.parseFrom(oldValue));
             case StoreKeys.IMPORTED -> rewindAndSerialize(ImportedRecord.parseFrom(oldValue));
             case StoreKeys.REFUSED -> rewindAndSerialize(RefusedRecord.parseFrom(oldValue));
+            case StoreKeys.FAILURES -> rewindAndSerialize(FailuresRecord.parseFrom(oldValue));
+            case StoreKeys.JOB_PAUSE, StoreKeys.CHECK_PAUSE -> rewindAndSerialize(PauseRecord.parseFrom(oldValue));
             case StoreKeys.FORGOTTEN -> rewindWatermark(ForgottenRecord.parseFrom(oldValue));
             case StoreKeys.EXPORTER -> {
                 Sender sender = SenderRecords.decodeSender(StoreKeys.parseName(key), oldValue);

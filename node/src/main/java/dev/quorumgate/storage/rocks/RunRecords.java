@@ -3,13 +3,18 @@ package dev.quorumgate.storage.rocks;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.proto.store.FailuresRecord;
 import dev.quorumgate.proto.store.GroupRecord;
 import dev.quorumgate.proto.store.JobRecord;
 import dev.quorumgate.proto.store.LedgerRecord;
+import dev.quorumgate.proto.store.PauseRecord;
 import dev.quorumgate.proto.store.RefusedRecord;
 import dev.quorumgate.proto.store.RunRecord;
 import dev.quorumgate.proto.store.RunsRecord;
+import dev.quorumgate.state.runs.FailedRun;
+import dev.quorumgate.state.runs.GroupFailures;
 import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.runs.Pause;
 import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.PingSettings;
 import dev.quorumgate.state.runs.ProcessHistory;
@@ -22,12 +27,14 @@ import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.storage.codec.GroupBackupStateCodec;
 import dev.quorumgate.storage.codec.PointsCodec;
 import dev.quorumgate.storage.codec.RulesCodec;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Encodes and decodes the store records for job monitoring: push and run histories, run counters and refused pushes.
+ * Encodes and decodes the store records for job monitoring: push and run histories, run counters, refused pushes,
+ * failures and pauses.
  */
 final class RunRecords {
     private RunRecords() {}
@@ -209,6 +216,49 @@ final class RunRecords {
                         ? Optional.of(decodeRefusedPush(key, record.getRefusal().toByteArray()))
                         : Optional.empty(),
                 decodeRunCounters(record.getLedger().toByteArray()).jobWideSettings());
+    }
+
+    static byte[] encodeFailures(GroupFailures failures) {
+        FailuresRecord.Builder record = FailuresRecord.newBuilder().setTrashedUntilNanos(failures.trashedUntilNanos());
+        failures.runs()
+                .forEach(each -> record.addFailuresBuilder()
+                        .setRun(encodeRun(each.run()))
+                        .setOutput(each.output()));
+        return record.build().toByteArray();
+    }
+
+    static GroupFailures decodeFailures(GroupingKey key, byte[] value) throws InvalidProtocolBufferException {
+        FailuresRecord record = FailuresRecord.parseFrom(value);
+        return new GroupFailures(
+                key,
+                record.getFailuresList().stream()
+                        .map(each -> FailedRun.of(decodeRun(each.getRun()), each.getOutput()))
+                        .toList(),
+                record.getTrashedUntilNanos());
+    }
+
+    static byte[] encodePause(Pause pause) {
+        return PauseRecord.newBuilder()
+                .setSinceNanos(pause.sinceNanos())
+                .setDurationMillis(pause.duration().toMillis())
+                .setResumed(pause.isResumed())
+                .setUser(pause.user())
+                .setSource(pause.source())
+                .setNote(pause.note())
+                .build()
+                .toByteArray();
+    }
+
+    static Pause decodePause(byte[] key, byte[] value) throws InvalidProtocolBufferException {
+        PauseRecord record = PauseRecord.parseFrom(value);
+        return new Pause(
+                new Pause.Target(StoreKeys.parseGroupingKey(key), key[0] == StoreKeys.JOB_PAUSE),
+                record.getSinceNanos(),
+                Duration.ofMillis(record.getDurationMillis()),
+                record.getResumed(),
+                record.getUser(),
+                record.getSource(),
+                record.getNote());
     }
 
     private static RunRecord encodeRun(Run run) {

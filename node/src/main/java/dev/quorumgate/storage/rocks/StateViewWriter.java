@@ -54,6 +54,7 @@ final class StateViewWriter {
             writeNamesAndGroups(base, after);
             writeHistory(before.history(), after.history());
             writeCountersAndTombstones(before.history(), after.history());
+            writeFailuresAndPauses(before.history(), after.history());
             writeSenders(before.history().senders(), after.history().senders());
             if (!after.rules().equals(before.rules())) {
                 putOrDelete(StoreKeys.rulesKey(), RuleRecords.encodeRules(after.rules()));
@@ -153,6 +154,22 @@ final class StateViewWriter {
                         (group, old, current) -> putOrDelete(
                                 StoreKeys.groupTombstoneKey(group),
                                 current == null ? null : StoreRecords.encodeGroup(current)));
+    }
+
+    private void writeFailuresAndPauses(History before, History after) {
+        after.failures()
+                .byKey()
+                .visitDifferences(
+                        before.failures().byKey(),
+                        (group, old, current) -> putOrDelete(
+                                StoreKeys.failuresKey(group),
+                                current == null ? null : RunRecords.encodeFailures(current)));
+        after.pauses()
+                .byTarget()
+                .visitDifferences(
+                        before.pauses().byTarget(),
+                        (target, old, current) -> putOrDelete(
+                                StoreKeys.pauseKey(target), current == null ? null : RunRecords.encodePause(current)));
     }
 
     private void writeSenders(Senders before, Senders after) {

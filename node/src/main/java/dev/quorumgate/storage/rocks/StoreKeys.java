@@ -1,6 +1,7 @@
 package dev.quorumgate.storage.rocks;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.runs.Pause;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -69,6 +70,15 @@ final class StoreKeys {
 
     /** {@code 12 deletion key}: like {@link #DELETED}, for deleted totals whose group was deleted again. */
     static final byte DELETED_EARLIER = 18;
+
+    /** {@code 13 key}: a {@code FailuresRecord}. */
+    static final byte FAILURES = 19;
+
+    /** {@code 14 key}: the {@code PauseRecord} of a whole job. */
+    static final byte JOB_PAUSE = 20;
+
+    /** {@code 15 key}: the {@code PauseRecord} of a check. */
+    static final byte CHECK_PAUSE = 21;
 
     /** Separates the family name from the labels in a series key. This byte never occurs in UTF-8. */
     private static final byte LABELS = (byte) 0xFF;
@@ -139,6 +149,14 @@ final class StoreKeys {
 
     static byte[] groupTombstoneKey(GroupingKey group) {
         return buildGroupKey(GROUP_TOMBSTONE, group);
+    }
+
+    static byte[] failuresKey(GroupingKey group) {
+        return buildGroupKey(FAILURES, group);
+    }
+
+    static byte[] pauseKey(Pause.Target target) {
+        return buildGroupKey(target.isWholeJob() ? JOB_PAUSE : CHECK_PAUSE, target.key());
     }
 
     private static byte[] buildNameKey(byte kind, String name) {

@@ -9,6 +9,8 @@ import dev.quorumgate.proto.store.RulesRecord;
 import dev.quorumgate.state.apply.ViewBuilder;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.rules.Rules;
+import dev.quorumgate.state.runs.FailedRun;
+import dev.quorumgate.state.runs.GroupFailures;
 import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.senders.Sender;
 import dev.quorumgate.state.view.DeletedGroup;
@@ -102,7 +104,10 @@ public final class StoreLoader {
      * @param settingsByJob the job-wide settings stored by log format 8, by job name
      */
     public record JobMetadata(
-            Rules rules, List<Group> tombstones, Map<String, JobRunCounters.JobWideSettings> settingsByJob) {
+            Rules rules,
+            List<Group> tombstones,
+            Map<String, JobRunCounters.JobWideSettings> settingsByJob,
+            Map<GroupingKey, List<FailedRun>> failures) {
         /**
          * Returns the selected group tombstones, plus an empty group for each selected job that has only its settings
          * left.
@@ -146,6 +151,7 @@ public final class StoreLoader {
         Rules rules = new Rules("", List.of(), List.of());
         List<Group> tombstones = new ArrayList<>();
         Map<String, JobRunCounters.JobWideSettings> settings = new TreeMap<>();
+        Map<GroupingKey, List<FailedRun>> failures = new TreeMap<>();
         advance();
         if (hasRecord) {
             parseAndValidateMeta(records.key(), records.value());
@@ -168,6 +174,8 @@ public final class StoreLoader {
                     Optional.of(readGroupTombstone())
                             .filter(group -> group.isStillExpected() || group.retainsFailures())
                             .ifPresent(tombstones::add);
+                } else if (key[0] == StoreKeys.FAILURES) {
+                    failures.put(StoreKeys.parseGroupingKey(key), readFailures().visibleRuns());
                 } else if (key[0] == StoreKeys.RUN_COUNTERS) {
                     RunRecords.decodeRunCounters(records.value())
                             .jobWideSettings()
@@ -176,7 +184,11 @@ public final class StoreLoader {
                 advance();
             }
         }
-        return new JobMetadata(rules, tombstones, settings);
+        return new JobMetadata(rules, tombstones, settings, failures);
+    }
+
+    private GroupFailures readFailures() throws IOException {
+        return RunRecords.decodeFailures(StoreKeys.parseGroupingKey(records.key()), records.value());
     }
 
     private Group readGroupTombstone() throws IOException {
@@ -273,6 +285,9 @@ public final class StoreLoader {
                 case StoreKeys.RUN_COUNTERS ->
                     builder.addRunCounters(id, RunRecords.decodeRunCounters(records.value()));
                 case StoreKeys.GROUP_TOMBSTONE -> builder.addGroupTombstone(readGroupTombstone());
+                case StoreKeys.FAILURES -> builder.addFailures(readFailures());
+                case StoreKeys.JOB_PAUSE, StoreKeys.CHECK_PAUSE ->
+                    builder.addPause(RunRecords.decodePause(records.key(), records.value()));
                 case StoreKeys.BACKLOG -> builder.setBacklog(BacklogRecords.decodeBacklog(records.value()));
                 case StoreKeys.IMPORTED ->
                     builder.addImportedKey(Long.parseLong(id), StoreRecords.decodeImportedKey(records.value()));

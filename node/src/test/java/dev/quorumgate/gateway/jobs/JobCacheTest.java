@@ -83,7 +83,7 @@ class JobCacheTest {
                             .map(alert -> essenceOf(alert.at(now)))
                             .toList());
             Job expected =
-                    new JobDescriber(full, List.of(), true, any -> true).describeJob(1, (position, key) -> false);
+                    new JobDescriber(full, List.of(), uncached.reader()).describeJob(1, (position, key) -> false);
             assertThat(essenceOf(job)).isEqualTo(essenceOf(expected));
             assertThat(essenceOf(uncached.summarize(JOB))).isEqualTo(essenceOf(expected));
             if (now.getEpochSecond() % 4 == 0) {

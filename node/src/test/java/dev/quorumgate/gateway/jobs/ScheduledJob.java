@@ -96,6 +96,14 @@ final class ScheduledJob {
         }
     }
 
+    /** What is paused from the first broken run until three intervals after it would alert, and how the pause ends. */
+    private enum Pausing {
+        NONE,
+        JOB,
+        CHECK,
+        JOB_AND_RESUME
+    }
+
     private record Event(long time, Runnable action) {}
 
     private final TestReplica replica = new TestReplica();
@@ -122,6 +130,7 @@ final class ScheduledJob {
     private final boolean retriesPings;
     private final int failAfter;
     private final int goodRuns;
+    private final Pausing pausing;
     private int successes;
     private long now;
 
@@ -160,6 +169,16 @@ final class ScheduledJob {
                 "?exit_code=&QUERY",
                 "?QUERY&team=a/2");
         declareSettings();
+        pausing = goodRuns == 0
+                ? Pausing.NONE
+                : choose(
+                        "pause",
+                        Pausing.NONE,
+                        Pausing.NONE,
+                        Pausing.NONE,
+                        Pausing.JOB,
+                        Pausing.CHECK,
+                        Pausing.JOB_AND_RESUME);
     }
 
     private void declareSettings() {
@@ -213,7 +232,9 @@ final class ScheduledJob {
     /** Runs the simulation, and regularly passes the job's state and what it must be to the observer. */
     void simulate(BiConsumer<JobEvaluator, Truth> observer) {
         long brokenFrom = startOf(goodRuns);
-        long alertsFrom = alertsFrom();
+        long pausedUntil = pausing == Pausing.NONE ? 0 : alertsFrom() + 3 * interval;
+        long alertsFrom = pausing == Pausing.NONE ? alertsFrom() : alertsAfterPauseFrom(pausedUntil);
+        schedulePause(brokenFrom - 1, pausedUntil);
         for (int run = 0; startOf(run) < alertsFrom + 3 * interval; run++) {
             scheduleRun(run);
             // The first observation sees a run in progress. The others see the time between runs.
@@ -223,9 +244,15 @@ final class ScheduledJob {
                 if (time < brokenFrom || fate == Fate.HEALTHY) {
                     truth = hadWeekendHang && run >= 2 && time < startOf(5) + duration ? Truth.EITHER : Truth.QUIET;
                 } else {
-                    truth = time > alertsFrom ? Truth.ALERTS : Truth.EITHER;
+                    // A job that has only stopped is not due again before its next scheduled time.
+                    boolean isExcused = time < pausedUntil
+                            || (pausedUntil > 0 && fate == Fate.STOPS && time < dueAfter(pausedUntil - 1));
+                    truth = isExcused ? Truth.QUIET : time > alertsFrom ? Truth.ALERTS : Truth.EITHER;
                 }
-                if (truth == Truth.ALERTS || run < 10 || run % 20 == 0) {
+                if (truth == Truth.ALERTS
+                        || run < 10
+                        || run % 20 == 0
+                        || (pausedUntil > 0 && time > pausedUntil - interval && truth == Truth.QUIET)) {
                     at(time, () -> observer.accept(new JobEvaluator(replica.view(), Permissions.ALL, now()), truth));
                 }
             }
@@ -249,6 +276,32 @@ final class ScheduledJob {
             case CRASHES -> (pushesEarly ? startOf(goodRuns + failAfter - 1) : dueAfter(lastRun)) + timeLimit();
             case FAILS -> startOf(goodRuns + failAfter - 1) + duration;
         };
+    }
+
+    private long alertsAfterPauseFrom(long pausedUntil) {
+        return fate == Fate.FAILS ? pausedUntil : dueAfter(pausedUntil + 1) + (fate == Fate.STOPS ? 0 : timeLimit());
+    }
+
+    private void schedulePause(long from, long until) {
+        if (pausing == Pausing.NONE) {
+            return;
+        }
+        Duration length = Duration.ofSeconds(until - from).plusDays(pausing == Pausing.JOB_AND_RESUME ? 100 : 0);
+        at(from, () -> {
+            List<Command.PausedCheck> checks = new JobEvaluator(replica.view(), Permissions.ALL, now())
+                    .findGroupsByCheck(JOB).keySet().stream()
+                            .filter(key -> pausing == Pausing.CHECK
+                                    && !"short".equals(key.asMap().get("task"))
+                                    && (neighbor == Neighbor.NONE
+                                            || !neighbor.name(1)
+                                                    .equals(key.asMap().get("task"))))
+                            .map(key -> new Command.PausedCheck(key, key))
+                            .toList();
+            replica.run(new Command.SetPauses(JOB, checks, length, "ann", "", ""));
+        });
+        if (pausing == Pausing.JOB_AND_RESUME) {
+            at(until, () -> replica.run(new Command.SetPauses(JOB, List.of(), Duration.ZERO, "ann", "", "")));
+        }
     }
 
     private long dueAfter(long lastRun) {

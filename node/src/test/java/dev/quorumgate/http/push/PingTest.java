@@ -50,7 +50,7 @@ class PingTest {
             PUT  | /instance/fail/0           | backup new
             GET  | /instance/1/             | backup new
             GET  | /instance/db-1/2         | backup failing, exit_code: exit code 2
-            GET  | /path@base64/L3Zhcg/137  | backup failing, exit_code: exit code 137
+            GET  | /path@base64/L3Zhcg/137  | backup failing, exit_code: exit code 137 (SIGKILL)
             HEAD | /3221225477              | backup failing, exit_code: exit code -1073741819
             POST | /fail                    | backup failing, exit_code: the job reported a failure
             POST | /start                   | backup new

@@ -13,6 +13,7 @@ import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.cluster.log.OutcomeUnknownException;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.cluster.log.StoreFullException;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.http.Bytes;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.SharedServer;
@@ -24,6 +25,8 @@ import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.proto.client.MetricType;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.command.Outcome;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -87,6 +90,7 @@ class OpenApiTest extends SharedServer {
         exerciseSeriesDeletions();
         exercisePushes();
         exerciseJobRetirement();
+        exercisePauses();
         exerciseJobQueries();
         exerciseTrashEndpoints();
         exerciseStatusEndpoints();
@@ -247,6 +251,7 @@ class OpenApiTest extends SharedServer {
         request("GET", "/jobs", "?job=old", "", 200);
         request("POST", path, "?job=old&dry_run=true", "", 200);
         request("POST", path, "?job=old&expected_count=2", "", 409);
+        request("POST", path, "?match=job%3D%22old%22&dry_run=true", "", 200);
         request("POST", path, "?job=old&check=%7B%7D", "", 200);
         request("POST", path, "?job=old", "", 404);
         request("POST", path, "", "", 400);
@@ -256,6 +261,31 @@ class OpenApiTest extends SharedServer {
             server.log.failAppends(failure.getValue());
             request("POST", path, "?job=old", "", failure.getKey());
         }
+    }
+
+    private void exercisePauses() throws IOException {
+        for (String path : List.of("/jobs/pause", "/jobs/resume")) {
+            String query = "?job=old&check=%7B%7D" + (path.endsWith("pause") ? "&for=1h&note=moving" : "");
+            server.log.clear();
+            request("POST", path, query, "", 404);
+            server.log.useFormat(LogFormat.OLDEST_WRITTEN);
+            server.get("/ping/job/old/start");
+            request("POST", path, query, "", 409);
+            server.log.useFormat(LogFormat.NEWEST);
+            server.get("/ping/job/old/0");
+            request("POST", path, query, "", 200);
+            request("GET", "/jobs", "?job=old", "", 200);
+            request("POST", path, "", "", 400);
+            validate("POST", path, server.post(BASE + path + query, "", "Sec-Fetch-Site: cross-site"), 403);
+            for (Map.Entry<Integer, RuntimeException> failure : appendFailures().entrySet()) {
+                server.log.failAppends(failure.getValue());
+                request("POST", path, query, "", failure.getKey());
+            }
+        }
+        server.log.clear();
+        server.get("/ping/job/old/0");
+        server.log.stubOutcome(new Outcome.Rejected(Outcome.Cause.LIMIT, Reason.of("too many pauses"), 0));
+        request("POST", "/jobs/pause", "?job=old&for=1h", "", 429);
     }
 
     private void exerciseJobQueries() throws IOException {

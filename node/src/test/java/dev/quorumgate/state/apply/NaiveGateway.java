@@ -153,6 +153,11 @@ final class NaiveGateway implements Command.Visitor<String> {
     }
 
     @Override
+    public String visitSetPauses(Command.SetPauses pauses) {
+        throw new UnsupportedOperationException("the model has no pauses");
+    }
+
+    @Override
     public String visitExport(Command.Export export) {
         throw new UnsupportedOperationException();
     }

@@ -28,6 +28,7 @@ import dev.quorumgate.state.view.StateView;
 import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
 import io.opentelemetry.proto.metrics.v1.Metric;
 import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,7 +103,9 @@ public final class RandomMixedLog {
         backup = oneIn(20) ? view : backup;
         List<Command> commands = randomList(
                 pick(List.of(1, 1, 1, 3)),
-                () -> format >= LogFormat.FITTING_KEYS && oneIn(12) ? randomBackupImport() : randomCommand());
+                () -> format >= LogFormat.FITTING_KEYS && oneIn(12)
+                        ? randomBackupImport()
+                        : format >= LogFormat.FAIR_SHARES && oneIn(15) ? randomPauseOrSettings() : randomCommand());
         return new Batch(
                 index,
                 Math.max(TestExports.TIME, view.position().timeNanos() + TimeUnit.SECONDS.toNanos(seconds)),
@@ -278,11 +281,30 @@ public final class RandomMixedLog {
         };
     }
 
+    private Command randomPauseOrSettings() {
+        if (oneIn(2)) {
+            Command.Push push = randomPush();
+            return push.withSettings(Optional.of(randomPing(push.key(), Command.Signal.LOG)));
+        }
+        GroupingKey key = pickStoredKey();
+        return new Command.SetPauses(
+                key.job(),
+                oneIn(2) ? List.of() : List.of(new Command.PausedCheck(key, key)),
+                Duration.ofSeconds(pick(List.of(0, 1, 600))),
+                "ann",
+                "test",
+                pick(List.of("", "a note")));
+    }
+
     private Command randomPing() {
+        return randomPing(randomKey(), pick(List.of(Command.Signal.values())));
+    }
+
+    private Command.Ping randomPing(GroupingKey key, Command.Signal signal) {
         PushPolicy flags = randomPushRules();
         return new Command.Ping(
-                randomKey(),
-                pick(List.of(Command.Signal.values())),
+                key,
+                signal,
                 random.nextInt(2),
                 random.nextInt(3),
                 pick(List.of("", "output")),

@@ -39,7 +39,7 @@ class PushCommandsTest {
                 TestPushes.key("a"),
                 TestPushes.family("m", MetricType.GAUGE, metric).withoutTimestamps());
 
-        assertThat(((Command.RecordFailure) command).reason().text()).endsWith("without blanks between its digits");
+        assertThat(((Command.RecordFailure) command).reason().text()).endsWith("without spaces between its digits");
     }
 
     @Test

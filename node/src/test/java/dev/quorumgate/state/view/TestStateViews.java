@@ -53,6 +53,8 @@ public final class TestStateViews {
                 .byJob()
                 .forEachEntry((job, runCounters) -> lines.add("ledger " + job + " " + runCounters));
         view.history().tombstones().byKey().forEachEntry((key, group) -> lines.add("gone " + group));
+        view.history().failures().byKey().forEachEntry((key, failures) -> lines.add("failures " + failures));
+        view.history().pauses().toList().forEach(pause -> lines.add("pause " + pause));
         lines.add(view.rules().toString());
         lines.add(view.backlog().toString());
         view.history().idempotencyKeys().byId().forEachEntry((id, use) -> lines.add(use.toString()));
@@ -148,6 +150,8 @@ public final class TestStateViews {
         view.history().senders().tombstones().pages().forEachEntry(builder::addSenderTombstones);
         view.history().runCounters().byJob().forEachEntry(builder::addRunCounters);
         view.history().tombstones().byKey().forEachEntry((key, group) -> builder.addGroupTombstone(group));
+        view.history().failures().byKey().forEachEntry((key, failures) -> builder.addFailures(failures));
+        view.history().pauses().toList().forEach(builder::addPause);
         view.history()
                 .senders()
                 .partitions()

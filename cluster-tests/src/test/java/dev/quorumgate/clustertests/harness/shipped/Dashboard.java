@@ -18,15 +18,21 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/**
- * The panels of {@code docker/monitoring/dashboard.json}, for a user who has selected the job "quorumgate" and all
- * nodes.
- */
+/** The panels of a dashboard in {@code docker/monitoring}, for a user who has selected the job "quorumgate" and all else. */
 public record Dashboard(JsonObject json) {
     private static final Path FILE = Build.root().resolve("docker/monitoring/dashboard.json");
 
     public static Dashboard load() throws IOException {
         return new Dashboard(JsonParser.parseString(Files.readString(FILE)).getAsJsonObject());
+    }
+
+    /** Loads the dashboard for job owners, for one team or a pattern. */
+    public static Dashboard loadJobs(String team) throws IOException {
+        String text = Files.readString(FILE.resolveSibling("jobs-dashboard.json"))
+                .replace("$team", team)
+                .replace("$pushed_job", ".*")
+                .replaceAll("\\$__(interval|range)", "1h");
+        return new Dashboard(JsonParser.parseString(text).getAsJsonObject());
     }
 
     /** Returns a copy of the dashboard with {@code $__rate_interval} replaced by the given interval. */

@@ -2,10 +2,12 @@ package dev.quorumgate.admin.cli.group;
 
 import com.google.protobuf.ByteString;
 import dev.quorumgate.admin.cli.base.JsonTreeReader;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.ObjectReadContext;
@@ -25,6 +27,16 @@ record ApiObject(Map<String, @Nullable Object> fields) {
 
     String stringField(String name) {
         return Objects.toString(fields.get(name), "");
+    }
+
+    Optional<Duration> durationField(String name) {
+        return fields.get(name) instanceof Number seconds
+                ? Optional.of(Duration.ofMillis(Math.round(seconds.doubleValue() * 1000)))
+                : Optional.empty();
+    }
+
+    Optional<ApiObject> objectField(String name) {
+        return Optional.ofNullable(fields.get(name)).map(ApiObject::of);
     }
 
     List<ApiObject> objectListField(String name) {

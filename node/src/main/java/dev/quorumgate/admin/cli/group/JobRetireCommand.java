@@ -9,13 +9,10 @@ import dev.quorumgate.admin.cli.output.Report;
 import dev.quorumgate.proto.admin.RetireJobReply;
 import dev.quorumgate.proto.admin.RetireJobRequest;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /**
  * {@code job retire}: deletes the groups, runs and ping settings of a job or check, so that it is no longer expected to
@@ -24,28 +21,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "retire",
         description =
-                "Retire a job or one check: delete its groups, its runs and its ping settings,"
-                        + " so that it is no longer expected. If it has more than one group, --yes or --expect is required;"
+                "Retire a job, one check or a host: delete its groups, its runs and its ping settings,"
+                        + " so that it is no longer expected. With --match or more than one group, --yes or --expect is required;"
                         + " without either, the groups are listed, and the exit code is 6. 'group restore' undoes the retirement.")
 public final class JobRetireCommand extends DeletionCommand {
-    @Parameters(arity = "0..1", paramLabel = "NAME", description = "The job.")
-    private Optional<String> jobArgument = Optional.empty();
-
-    @Option(names = "--job", paramLabel = "NAME", description = "The job, as an alternative to the argument.")
-    private Optional<String> jobOption = Optional.empty();
+    @Mixin
+    private JobTargetOptions target = new JobTargetOptions();
 
     @Option(
-            names = "-g",
-            paramLabel = "LABEL=VALUE",
-            description = "Only the check with exactly these labels besides job. Repeat the flag for each label.")
-    private Map<String, String> labels = new TreeMap<>();
-
-    @Option(
-            names = "--check",
-            paramLabel = "ID",
-            description =
-                    "Only this check, as 'job list --job' shows it. '{}' is the check with no labels besides job.")
-    private Optional<String> check = Optional.empty();
+            names = "--match",
+            paramLabel = "MATCHERS",
+            description = "Instead of a job: the checks of all jobs that match, such as '{instance=\"web-3\"}'.")
+    private Optional<String> match = Optional.empty();
 
     @Override
     protected ExitCode run(Endpoints endpoints) {
@@ -56,7 +43,7 @@ public final class JobRetireCommand extends DeletionCommand {
         }
         RetireJobReply preview =
                 endpoints.stub().retireJob(request.setDryRun(true).build());
-        if (preview.getGroups() == 1 && !isDryRun) {
+        if (preview.getGroups() == 1 && !isDryRun && match.isEmpty()) {
             return retire(endpoints, request.setDryRun(false).setExpectedCount(1));
         }
         Report report = new Report().addField("matching", Cell.of(preview.getGroups()));
@@ -71,25 +58,19 @@ public final class JobRetireCommand extends DeletionCommand {
     }
 
     private RetireJobRequest.Builder buildRequest() {
-        if (jobArgument.isPresent() == jobOption.isPresent()) {
-            throw usageError("specify one job, as the argument or with --job");
+        if (match.isPresent()) {
+            if (!target.isEmpty() || match.get().isEmpty()) {
+                throw usageError(
+                        "specify either a job or label matchers; to limit --match to one job, add job=\"NAME\" to it");
+            }
+            return RetireJobRequest.newBuilder().setMatch(match.get());
         }
-        if (check.isPresent() && !labels.isEmpty()) {
-            throw usageError("use -g or --check, not both");
-        }
-        RetireJobRequest.Builder request =
-                RetireJobRequest.newBuilder().setJob(jobArgument.orElseGet(jobOption::orElseThrow));
-        check.ifPresent(request::setCheck);
-        if (!labels.isEmpty()) {
-            request.setCheck(labels.entrySet().stream()
-                    .map(label -> quote(label.getKey()) + "=" + quote(label.getValue()))
-                    .collect(Collectors.joining(",")));
-        }
+        target.findUsageError().ifPresent(message -> {
+            throw usageError(message);
+        });
+        RetireJobRequest.Builder request = RetireJobRequest.newBuilder().setJob(target.job());
+        target.checkId().ifPresent(request::setCheck);
         return request;
-    }
-
-    private static String quote(String text) {
-        return "\"" + text.replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
     }
 
     private ExitCode retire(Endpoints endpoints, RetireJobRequest.Builder request) {

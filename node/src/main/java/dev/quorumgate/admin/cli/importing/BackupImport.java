@@ -154,7 +154,8 @@ record BackupImport(
                         isTombstone,
                         Optional.ofNullable(
                                 outline.rest().settingsByJob().get(group.key().job())),
-                        totals));
+                        totals,
+                        outline.rest().failures().getOrDefault(group.key(), List.of())));
     }
 
     private static ImportedGroup toResult(Group group, List<PushReply> replies) {

@@ -10,8 +10,10 @@ import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.admin.PushRequest;
 import dev.quorumgate.state.command.FamilyOrigin;
 import dev.quorumgate.state.command.GroupBackupState;
+import dev.quorumgate.state.runs.FailedRun;
 import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.PingGauges;
+import dev.quorumgate.state.runs.Run;
 import dev.quorumgate.state.view.Group;
 import dev.quorumgate.state.view.GroupFamily;
 import dev.quorumgate.storage.codec.GroupBackupStateCodec;
@@ -51,7 +53,8 @@ final class GroupSplitter {
             long savedAtNanos,
             boolean isTombstone,
             Optional<JobRunCounters.JobWideSettings> jobSettings,
-            GroupBackupState.TotalsContext totals) {}
+            GroupBackupState.TotalsContext totals,
+            List<FailedRun> failures) {}
 
     private GroupSplitter(Group group, Context context) {
         this.group = group;
@@ -171,19 +174,12 @@ final class GroupSplitter {
                 times,
                 origins,
                 gauges,
-                group.runs()
-                        .allRuns()
-                        .map(run -> new GroupBackupState.SavedRun(
-                                run.kind().code(),
-                                run.timeNanos(),
-                                run.startNanos(),
-                                run.id(),
-                                run.value(),
-                                run.detail(),
-                                run.source(),
-                                run.host()))
-                        .toList(),
+                group.runs().allRuns().map(GroupSplitter::toSavedRun).toList(),
                 group.runs().pings().output(),
+                context.failures().stream()
+                        .filter(any -> requests.isEmpty())
+                        .map(failure -> new GroupBackupState.SavedFailure(toSavedRun(failure.run()), failure.output()))
+                        .toList(),
                 group.failure().reason(),
                 group.failure().source(),
                 group.sources().lastHost(),
@@ -211,5 +207,17 @@ final class GroupSplitter {
                                 intervals.gapSeconds(),
                                 intervals.earlierGapSeconds())),
                 context.totals());
+    }
+
+    private static GroupBackupState.SavedRun toSavedRun(Run run) {
+        return new GroupBackupState.SavedRun(
+                run.kind().code(),
+                run.timeNanos(),
+                run.startNanos(),
+                run.id(),
+                run.value(),
+                run.detail(),
+                run.source(),
+                run.host());
     }
 }

@@ -122,7 +122,7 @@ public final class GrpcErrors {
             case UNEXPECTED_COUNT ->
                 toGrpcError(new UnsafeOperationException(
                         message, Optional.empty(), "review the matches again with --dry-run", false));
-            case INCONSISTENT, NOT_ADDABLE, KEY_REUSED, STORE_LIMIT, RULE_LIMIT, GROUP_TOO_LARGE ->
+            case INCONSISTENT, NOT_ADDABLE, KEY_REUSED, STORE_LIMIT, RULE_LIMIT, GROUP_TOO_LARGE, NOT_UPGRADED ->
                 buildError(Code.FAILED_PRECONDITION, message, null);
             case UNAVAILABLE, ABANDONED -> buildError(Code.UNAVAILABLE, message, NoQuorum.getDefaultInstance());
             case NO_SPACE -> buildError(Code.RESOURCE_EXHAUSTED, "not stored: " + message, null);

@@ -2,6 +2,7 @@ package dev.quorumgate.gateway.jobs.groups;
 
 import dev.quorumgate.gateway.jobs.cache.HashIndex;
 import dev.quorumgate.gateway.jobs.policy.CheckKey;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.view.Group;
 import java.util.ArrayList;
@@ -93,6 +94,14 @@ public final class JobGroups {
 
     public CheckKey keyOf(int check) {
         return resolver.resolve(groups.get(lastGroups[check]).key(), policies.get(lastGroups[check]));
+    }
+
+    /** Returns the keys of all groups of a check. */
+    public List<GroupingKey> groupKeysOf(int check) {
+        return IntStream.iterate(lastGroups[check], i -> i >= 0, i -> previousGroups[i])
+                .mapToObj(i -> groups.get(i).key())
+                .distinct()
+                .toList();
     }
 
     /** Returns a number that changes whenever one of the check's groups is added, replaced or removed. */

@@ -9,6 +9,7 @@ import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.runs.JobRunCounters;
+import dev.quorumgate.state.runs.Pauses;
 import dev.quorumgate.state.runs.PushHistory;
 import java.time.Duration;
 import java.util.List;
@@ -31,6 +32,7 @@ public record JobSnapshot(
         Supplier<Optional<Schedule>> learnedSchedule,
         Optional<DueTime> learnedDueTime,
         JobRunCounters runCounters,
+        Pauses pauses,
         JobPolicyFactory policies,
         Redactor redactor) {
     /** While a job's interval is unknown, reports within this duration count as one run. */
@@ -75,13 +77,23 @@ public record JobSnapshot(
 
     private JobSnapshot with(boolean hasSeveral, Supplier<Optional<Schedule>> schedule) {
         return new JobSnapshot(
-                name, hasSeveral, storedGroups, history, schedule, learnedDueTime, runCounters, policies, redactor);
+                name,
+                hasSeveral,
+                storedGroups,
+                history,
+                schedule,
+                learnedDueTime,
+                runCounters,
+                pauses,
+                policies,
+                redactor);
     }
 
     /** Returns a hash of the job's data that affects each of several checks. Unlike the history, it rarely changes. */
     public long fingerprintForChecks() {
         long hash = Hash64.mix(policies.fingerprint(), runCounters.hasPinged() ? 1 : 0);
-        hash = Hash64.mix(hash, StartedRuns.limitForNewCheck(runCounters).toSeconds());
+        hash = Hash64.mix(
+                hash + pauses.hash(), StartedRuns.limitForNewCheck(runCounters).toSeconds());
         return Hash64.mix(
                 hash,
                 runCounters

@@ -14,6 +14,7 @@ import dev.quorumgate.state.view.Group;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,25 @@ import org.jspecify.annotations.Nullable;
  */
 public record FailureCause(
         Cause cause, GroupingKey key, long timeNanos, Reason explanation, String source, String output, String host) {
+
+    /** The exit codes with which shells report the signals that have the same number on all systems. */
+    private static final Map<Long, String> SIGNALS = Map.of(
+            129L,
+            " (SIGHUP)",
+            130L,
+            " (SIGINT)",
+            131L,
+            " (SIGQUIT)",
+            134L,
+            " (SIGABRT)",
+            137L,
+            " (SIGKILL)",
+            139L,
+            " (SIGSEGV)",
+            141L,
+            " (SIGPIPE)",
+            143L,
+            " (SIGTERM)");
 
     /** The category of a failure, as shown in an alert's {@code cause} label. */
     public enum Cause {
@@ -127,7 +147,7 @@ public record FailureCause(
         String value = formatNumber(failedRun.value());
         boolean hasDetail = !failedRun.detail().isEmpty();
         return switch (failedRun.kind()) {
-            case EXITED -> Reason.of("exit code %s", (long) failedRun.value());
+            case EXITED -> Reason.ofPublic("exit code " + value + SIGNALS.getOrDefault((long) failedRun.value(), ""));
             case FAILED ->
                 hasDetail
                         ? failedRun.reason().orInput("cannot read the ping's result")

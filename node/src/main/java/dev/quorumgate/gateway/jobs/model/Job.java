@@ -19,8 +19,10 @@ import java.util.Optional;
 /**
  * The monitoring status of a job, which consists of all groups with the same {@code job} label.
  *
+ * @param displayName the name to show instead, or an empty string
  * @param groupCount the number of stored groups; 0 if all pushes were rejected, or if only a rule names the job
  * @param failingCheckCount the number of failing checks
+ * @param pause the pause of the check that determines the job's state, if all checks are paused
  * @param pushTimeNanos the time of the last successful push or the end of the last run, in Unix nanoseconds; 0 for
  *     never
  * @param lastSuccess the last success of the check that determines the job's state
@@ -39,9 +41,12 @@ import java.util.Optional;
  */
 public record Job(
         String name,
+        String displayName,
         State state,
         int groupCount,
         int failingCheckCount,
+        int pausedCheckCount,
+        Optional<ActivePause> pause,
         long pushTimeNanos,
         Optional<Instant> lastSuccess,
         Optional<Expectation> expectation,
@@ -64,6 +69,8 @@ public record Job(
      *
      * @param checkKey the check's labels, with a wildcard for each generated value
      * @param lastGroup the key of the group that reported last
+     * @param usualDuration the median duration of the latest successful runs
+     * @param failures the latest failed runs, newest first
      */
     public record CheckState(
             GroupingKey checkKey,
@@ -79,7 +86,10 @@ public record Job(
             List<PastRun> runs,
             List<PastRun> reports,
             Optional<DeclaredSettings> pingSettings,
-            Optional<Advice> advice) {}
+            Optional<Advice> advice,
+            Optional<ActivePause> pause,
+            Optional<Duration> usualDuration,
+            List<PastRun> failures) {}
 
     /**
      * A suggested setting. A job has at most one, which each check that it concerns repeats.
@@ -92,6 +102,10 @@ public record Job(
 
     /** The settings declared in pings, with the group, client address and time of their last change. */
     public record DeclaredSettings(JobSettings settings, GroupingKey key, String source, long sinceNanos) {}
+
+    /** A pause that has not ended, with who set it. The address is empty if it is hidden. */
+    public record ActivePause(
+            Instant since, Instant until, boolean isWholeJob, String user, String source, String note) {}
 
     /** A warning as the client may see it, and the time of its last occurrence, in Unix nanoseconds. */
     public record TimedWarning(Warning warning, long timeNanos) {}
@@ -114,17 +128,22 @@ public record Job(
         }
     }
 
-    /** The state of a job or check. The first constant that applies is used. */
+    /** The state of a job or check. A pause hides the others, of which the first that applies is used. */
     public enum State {
         FAILING(0),
         OVERDUE(1),
         NEW(2),
-        OK(2);
+        OK(2),
+        PAUSED(2);
 
         private final int rank;
 
         State(int rank) {
             this.rank = rank;
+        }
+
+        public boolean isProblem() {
+            return this == FAILING || this == OVERDUE;
         }
 
         /** Returns the sort rank, which is lower for worse states. */

@@ -14,7 +14,7 @@ import java.util.Optional;
  * @param reason why the run failed, or how many groups missed it; otherwise empty
  * @param group the group that failed, or else the group that reported last, if known
  * @param host the host name sent by the client; may be empty
- * @param output the run's output, which is kept only for each group's last failure
+ * @param output the end of a failed run's output, if it is kept
  */
 public record PastRun(
         Result result,

@@ -1,8 +1,8 @@
 package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.gateway.jobs.JobList;
-import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.JobOrder;
+import dev.quorumgate.gateway.jobs.model.StateFilter;
 import dev.quorumgate.gateway.query.GroupPage;
 import dev.quorumgate.gateway.query.GroupQuery;
 import dev.quorumgate.gateway.query.JobSearch;
@@ -73,7 +73,7 @@ public record GroupsPage(
         Optional<JobList> jobs = query.search().isEmpty()
                 ? Optional.empty()
                 : Optional.of(JobSearch.findJobs(query.search(), data.evaluator(), JobOrder.PROBLEMS_FIRST)
-                        .filterByState(Optional.of(Job.State.FAILING).filter(unused -> filter.isFailingOnly())));
+                        .filterByState(Optional.of(StateFilter.FAILING).filter(unused -> filter.isFailingOnly())));
         int valuesPerRow = Math.min(
                 VALUES_PER_ROW_MAX, VALUES_MAX / Math.max(1, page.groups().size()));
         return new GroupsPage(

@@ -1,13 +1,16 @@
 package dev.quorumgate.http.pages.view;
 
+import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.gateway.jobs.JobEvaluator;
-import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.gateway.query.GroupPath;
+import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.runs.GroupFailures;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -26,6 +29,7 @@ import java.util.stream.Stream;
  * @param selectedCheck the check whose runs and settings the user selected, or empty to show the whole job
  * @param isOnlyInRules true if a rule expects the job, but nothing of it is stored
  * @param canRetire true if something of the job is stored, and the user may delete all of it that is visible
+ * @param rejection the latest rejected request that no run has followed
  */
 public record JobPage(
         JobRow row,
@@ -35,7 +39,8 @@ public record JobPage(
         Optional<CheckRow> primaryCheck,
         Optional<CheckRow> selectedCheck,
         boolean isOnlyInRules,
-        boolean canRetire) {
+        boolean canRetire,
+        Optional<RefusedPush> rejection) {
     private static final Pattern DATE = Pattern.compile("20\\d\\d([-_]?\\d\\d){2}([T_ ].*)?");
 
     /** A row of the checks table on the job page. */
@@ -68,12 +73,37 @@ public record JobPage(
             return Links.buildUrl("api/v2/jobs/retire", "job", check.checkKey().job(), "check", id());
         }
 
+        /** Returns the URL that retires the checks of this check's host in all jobs, if it has the label {@code instance}. */
+        public Optional<String> retireHostUrl() {
+            return check.checkKey().labels().stream()
+                    .filter(label -> label.name().equals("instance")
+                            && !label.value().isEmpty()
+                            && check.lastGroup().labels().contains(label))
+                    .map(label -> Links.buildUrl(
+                            "api/v2/jobs/retire", "match", "{instance=" + SearchQuery.quote(label.value()) + "}"))
+                    .findAny();
+        }
+
+        /** Returns the URL that resumes the check if it is paused, and otherwise pauses it. */
+        public String pauseUrl() {
+            return Links.buildUrl(
+                    check.pause().isPresent() ? "api/v2/jobs/resume" : "api/v2/jobs/pause",
+                    "job",
+                    check.checkKey().job(),
+                    "check",
+                    id());
+        }
+
+        public boolean isPausedWithJob() {
+            return check.pause().filter(Job.ActivePause::isWholeJob).isPresent();
+        }
+
         public TimelineView timeline() {
             return new TimelineView(check.runs());
         }
 
         public boolean hasProblem() {
-            return check.state() == Job.State.FAILING || check.state() == Job.State.OVERDUE;
+            return check.state().isProblem();
         }
 
         /**
@@ -196,7 +226,8 @@ public record JobPage(
                 primaryCheck,
                 selectedCheck,
                 isOnlyInRules,
-                !isOnlyInRules && canDeleteAllGroups(job, data, layout)));
+                !isOnlyInRules && canDeleteAllGroups(job, data, layout),
+                data.rejections().findForJob(job)));
     }
 
     /** Returns false if only a rule expects the check. The lookups spare most checks a scan of the whole job. */
@@ -261,15 +292,21 @@ public record JobPage(
         return selectedCheck.map(CheckRow::timeline).orElseGet(row::timeline);
     }
 
-    /** Returns the last failure that has output, if its run is too old to appear in the runs table. */
-    public Optional<FailureCause> findOlderFailureOutput() {
-        return row.job()
-                .lastOutput()
-                .filter(failure -> selectedCheck.isEmpty()
-                        && !primaryCheck().flatMap(each -> each.check.failure()).equals(Optional.of(failure))
-                        && buildRunRows().stream()
-                                .map(TimelineView.RunRow::run)
-                                .noneMatch(run -> run.output().equals(failure.output())));
+    public String pauseUrl() {
+        return Links.buildUrl("api/v2/jobs/pause", "job", row.job().name());
+    }
+
+    public String resumeUrl() {
+        return Links.buildUrl("api/v2/jobs/resume", "job", row.job().name());
+    }
+
+    /** Returns the latest failures of the selected check, or else of the checks on this page, newest first. */
+    public List<PastRun> findFailures() {
+        return selectedCheck.map(List::of).orElse(checks).stream()
+                .flatMap(each -> each.check.failures().stream())
+                .sorted(Comparator.comparing(PastRun::time).reversed())
+                .limit(GroupFailures.RUNS_MAX)
+                .toList();
     }
 
     /** Returns the job's advice, if it concerns any of the displayed checks. */

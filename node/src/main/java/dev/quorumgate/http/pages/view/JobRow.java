@@ -1,29 +1,21 @@
 package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.common.text.Quantities;
-import dev.quorumgate.gateway.jobs.model.FailureCause;
+import dev.quorumgate.gateway.checks.AlertLabels;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.gateway.schedule.DueTime;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
-import dev.quorumgate.state.rules.Rules;
-import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The view model of one row in the job list. */
 public record JobRow(Job job, NextRun nextRun, List<String> teams) {
-    /**
-     * The number of groups sampled to find a job's teams. A job may have 100,000 groups, but they nearly always belong
-     * to one team.
-     */
     private static final int TEAM_SAMPLE_SIZE = 20;
 
     private static final long SECONDS_PER_MINUTE = 60;
@@ -87,7 +79,9 @@ public record JobRow(Job job, NextRun nextRun, List<String> teams) {
                     .orElse(
                             state == Job.State.NEW
                                     ? "too few runs"
-                                    : state == Job.State.FAILING ? "not known" : "no runs expected");
+                                    : state == Job.State.FAILING || state == Job.State.PAUSED
+                                            ? "not known"
+                                            : "no runs expected");
         }
 
         private static String formatInterval(Job.Expectation expected) {
@@ -153,46 +147,8 @@ public record JobRow(Job job, NextRun nextRun, List<String> teams) {
     }
 
     static JobRow of(Job job, PageData data) {
-        Rules rules = data.stateView().rules().document();
-        List<String> teams = sampleGroupingKeys(job, data.stateView())
-                .filter(data.evaluator()::isVisible)
-                .limit(TEAM_SAMPLE_SIZE)
-                .map(key -> findTeam(key, rules))
-                .filter(team -> !team.isEmpty())
-                .distinct()
-                .sorted()
-                .toList();
+        List<String> teams = data.evaluator().findAlertLabelValues(job.name(), AlertLabels.TEAM, TEAM_SAMPLE_SIZE);
         return new JobRow(job, NextRun.of(job.expectation(), job.state(), job.runningSince(), data.now()), teams);
-    }
-
-    /**
-     * Returns a sample of the job's grouping keys. For a job without stored groups, the keys come from a refused push,
-     * group tombstones or rules.
-     */
-    private static Stream<GroupingKey> sampleGroupingKeys(Job job, StateView view) {
-        List<GroupingKey> keys = new ArrayList<>();
-        job.failure().map(FailureCause::key).ifPresent(keys::add);
-        (job.groupCount() > 0 ? view.byKey() : view.history().tombstones().byKey())
-                .visitFrom(
-                        GroupingKey.ofJob(job.name()),
-                        (key, group) ->
-                                key.job().equals(job.name()) && keys.add(key) && keys.size() < TEAM_SAMPLE_SIZE);
-        return keys.isEmpty()
-                ? view.rules().document().findExpectations(job.name()).stream()
-                        .map(rule -> rule.selector().commonKey())
-                : keys.stream();
-    }
-
-    /**
-     * Returns a group's {@code team} label, or an empty string. As in alerts, a label set by a rule overrides the
-     * grouping label.
-     */
-    private static String findTeam(GroupingKey key, Rules rules) {
-        return Stream.concat(rules.labelsOf(key).stream(), key.labels().stream())
-                .filter(label -> label.name().equals("team"))
-                .map(Label::value)
-                .findFirst()
-                .orElse("");
     }
 
     public String formatTeams() {
@@ -205,7 +161,8 @@ public record JobRow(Job job, NextRun nextRun, List<String> teams) {
     }
 
     public String name() {
-        return DisplayFormat.formatLabel(job.name(), GroupsPage.VALUE_LENGTH_MAX);
+        return DisplayFormat.formatLabel(
+                job.displayName().isEmpty() ? job.name() : job.displayName(), GroupsPage.VALUE_LENGTH_MAX);
     }
 
     public TimelineView timeline() {

@@ -1,8 +1,8 @@
 package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.gateway.jobs.JobList;
-import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.JobOrder;
+import dev.quorumgate.gateway.jobs.model.StateFilter;
 import dev.quorumgate.gateway.query.JobQuery;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -20,19 +20,20 @@ import java.util.Optional;
  */
 public record JobsPage(
         String search,
-        Optional<Job.State> state,
+        Optional<StateFilter> state,
         JobOrder order,
         List<JobRow> rows,
         Paging paging,
-        Map<Job.State, Integer> counts,
+        Map<StateFilter, Integer> counts,
         long storedGroupCount) {
     public static JobsPage of(JobList matchingJobs, String search, JobQuery query, PageData data) {
         JobList listedJobs = matchingJobs.filterByState(query.state());
         Paging paging = new Paging(query.offset(), listedJobs.size());
-        Map<Job.State, Integer> counts = new EnumMap<>(Job.State.class);
-        for (Job.State state : Job.State.values()) {
-            counts.put(state, matchingJobs.count(state));
+        Map<StateFilter, Integer> counts = new EnumMap<>(StateFilter.class);
+        for (StateFilter state : StateFilter.values()) {
+            counts.put(state, matchingJobs.filterByState(Optional.of(state)).size());
         }
+        counts.remove(StateFilter.PAUSED, 0);
         return new JobsPage(
                 search,
                 query.state(),
@@ -46,7 +47,14 @@ public record JobsPage(
     }
 
     public int jobCount() {
-        return counts.values().stream().mapToInt(Integer::intValue).sum();
+        return counts.entrySet().stream()
+                .filter(count -> count.getKey() != StateFilter.PROBLEM)
+                .mapToInt(Map.Entry::getValue)
+                .sum();
+    }
+
+    public static String describe(StateFilter state) {
+        return state == StateFilter.PROBLEM ? "failing or overdue" : state.lowerCaseName();
     }
 
     public String pagingBaseUrl() {
@@ -54,7 +62,7 @@ public record JobsPage(
     }
 
     /** Returns the URL that lists the jobs in the given state, or all jobs if the state is empty. */
-    public String stateFilterUrl(Optional<Job.State> nextState) {
+    public String stateFilterUrl(Optional<StateFilter> nextState) {
         return buildUrl(nextState, order);
     }
 
@@ -78,13 +86,13 @@ public record JobsPage(
         return toQueryParameters(state, order);
     }
 
-    private String buildUrl(Optional<Job.State> nextState, JobOrder nextOrder) {
+    private String buildUrl(Optional<StateFilter> nextState, JobOrder nextOrder) {
         List<String> pairs = new ArrayList<>(List.of("q", search));
         toQueryParameters(nextState, nextOrder).forEach((name, value) -> pairs.addAll(List.of(name, value)));
         return Links.buildUrl("./", pairs.toArray(String[]::new));
     }
 
-    private static Map<String, String> toQueryParameters(Optional<Job.State> state, JobOrder order) {
+    private static Map<String, String> toQueryParameters(Optional<StateFilter> state, JobOrder order) {
         Map<String, String> parameters = new LinkedHashMap<>();
         state.ifPresent(jobState -> parameters.put("state", jobState.lowerCaseName()));
         if (!order.equals(JobOrder.PROBLEMS_FIRST)) {

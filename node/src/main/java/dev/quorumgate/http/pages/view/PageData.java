@@ -3,6 +3,7 @@ package dev.quorumgate.http.pages.view;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.StandingRejections;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.StateView;
 import java.time.Instant;
@@ -22,6 +23,10 @@ public record PageData(
         Instant now) {
     public Permissions permissions() {
         return evaluator.redactor().permissions();
+    }
+
+    public StandingRejections rejections() {
+        return new StandingRejections(refusedPushes, stateView);
     }
 
     public static PageData of(StateView stateView, ClusterView members, Permissions permissions, Instant now) {

@@ -1,5 +1,6 @@
 package dev.quorumgate.http.pages.view;
 
+import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.http.pages.manual.ManualPage;
 import dev.quorumgate.http.pages.templates.JteclusterGenerated;
 import dev.quorumgate.http.pages.templates.JtefailureGenerated;
@@ -20,6 +21,7 @@ import gg.jte.html.HtmlTemplateOutput;
 import gg.jte.html.OwaspHtmlTemplateOutput;
 import gg.jte.output.StringOutput;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -43,8 +45,8 @@ public final class PageRenderer {
     }
 
     /** Renders the page for an unknown job, which explains what may have happened to the job. */
-    public static byte[] renderJobNotFound(PageLayout layout, String name) {
-        return renderToBytes(out -> JtenojobGenerated.render(out, null, layout, name));
+    public static byte[] renderJobNotFound(PageLayout layout, String name, Optional<RefusedPush> rejection) {
+        return renderToBytes(out -> JtenojobGenerated.render(out, null, layout, name, rejection));
     }
 
     /**

@@ -1,16 +1,16 @@
 package dev.quorumgate.metrics.parse.otlp;
 
+import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportingProcess;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
-import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import io.opentelemetry.proto.common.v1.KeyValue;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -31,6 +31,9 @@ public record ExportedResource(
         RefusedPoints refused,
         long fingerprint,
         boolean hasUniqueContent) {
+    /** The prefix of the attributes that state grouping labels, with which a wrapped job exports to the group of its pings. */
+    static final String GROUPING_PREFIX = "quorumgate.label.";
+
     /**
      * Returns the resources of a request with siblings marked. Siblings share a job, process name and timestamp, but
      * differ in their attributes. Collectors produce them, and they must not be mistaken for one process whose
@@ -67,17 +70,26 @@ public record ExportedResource(
     }
 
     /**
-     * Returns the grouping key: the job, plus each of the given labels for which the resource has a non-empty
-     * attribute.
+     * Returns the grouping key: the job, the labels that the resource states, and each of the given labels for which it
+     * has a non-empty attribute.
      */
     public GroupingKey groupingKey(List<String> labelNames) {
-        List<Label> labels = new ArrayList<>(List.of(new Label(GroupingKey.JOB, job)));
+        Map<String, String> labels = new TreeMap<>();
         if (!labelNames.isEmpty()) {
             OtlpAttributes.toLabels(attributes, OtlpNames::toResourceLabelName).stream()
                     .filter(label ->
                             labelNames.contains(label.name()) && !label.value().isEmpty())
-                    .forEach(labels::add);
+                    .forEach(label -> labels.put(label.name(), label.value()));
         }
+        for (KeyValue attribute : attributes) {
+            if (attribute.getKey().startsWith(GROUPING_PREFIX)) {
+                String name = attribute.getKey().substring(GROUPING_PREFIX.length());
+                if (NameRules.LEGACY.isValidLabelName(name) && !name.startsWith("__")) {
+                    labels.put(name, OtlpAttributes.formatValue(attribute.getValue()));
+                }
+            }
+        }
+        labels.put(GroupingKey.JOB, job);
         return GroupingKey.of(labels);
     }
 

@@ -6,6 +6,7 @@ import dev.quorumgate.metrics.model.DataPointKey;
 import dev.quorumgate.metrics.model.ExportedFamily;
 import dev.quorumgate.metrics.model.ExportedFamily.Temporality;
 import dev.quorumgate.metrics.model.FamilyMetadata;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricType;
@@ -72,7 +73,10 @@ final class ResourceReader {
         this.process = new ExportingProcessBuilder(attributes);
         String namespace = process.attributeValue("service.namespace");
         String service = process.attributeValue("service.name");
-        this.job = (namespace.isEmpty() ? "" : namespace + "/") + (service.isEmpty() ? UNKNOWN_SERVICE : service);
+        String stated = process.attributeValue(ExportedResource.GROUPING_PREFIX + GroupingKey.JOB);
+        this.job = stated.isEmpty()
+                ? (namespace.isEmpty() ? "" : namespace + "/") + (service.isEmpty() ? UNKNOWN_SERVICE : service)
+                : stated;
         this.fingerprint = process.resourceHash();
     }
 

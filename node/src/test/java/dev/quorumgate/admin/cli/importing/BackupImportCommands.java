@@ -40,7 +40,7 @@ public final class BackupImportCommands {
             throws Exception {
         return of(
                 GroupSplitter.toRequests(
-                        group, new GroupSplitter.Context(savedAtNanos, false, Optional.empty(), totals)),
+                        group, new GroupSplitter.Context(savedAtNanos, false, Optional.empty(), totals, List.of())),
                 rules);
     }
 
