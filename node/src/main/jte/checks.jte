@@ -33,7 +33,7 @@
 @if(check.runningSince().isPresent())
 <span>Running; it started @template.time(frame = frame, time = check.runningSince().get()).</span>
 @endif
-@if(check.usualDuration().isPresent())<span class="muted usual">Usually takes ${Units.formatDuration(check.usualDuration().get())}.</span>@endif
+@if(check.usualDuration().isPresent())<span class="muted usual">${check.failure().isPresent() || check.pause().isPresent() ? "· " : ""}Usually takes ${Units.formatDuration(check.usualDuration().get())}.</span>@endif
 </td>
 @template.runcells(frame = frame, strip = row.timeline(), lastRunNanos = check.lastRunNanos(), next = row.nextRun())
 @if(hasSeveral)

@@ -13,7 +13,7 @@
 <a href="${Links.buildUrl("refused", "q", Links.jobSearchTerm(job.name()))}">Refused pushes</a>
 @if(frame.canDelete(job.checks().get(0).lastGroup()))
 @if(job.pausedCheckCount() > 0)
-<button type="button" data-script hidden data-resume="${page.resumeUrl()}">Resume this job</button>
+<button type="button" data-script hidden data-resume="${page.resumeUrl()}">${job.pause().isPresent() || !page.hasMultipleChecks() ? "Resume this job" : "Resume all checks"}</button>
 @endif
 <button type="button" data-script hidden data-pause="${page.pauseUrl()}">Pause this job…</button>
 @endif

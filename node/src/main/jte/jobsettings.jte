@@ -25,7 +25,7 @@
 <p class="note" data-key="description">A ping@if(!stated.source().isEmpty()) from <code>${stated.source()}</code>@endif set <code>${String.join(", ", RuleKey.describe(stated.settings()))}</code>, @template.time(frame = frame, time = DisplayFormat.toInstant(stated.sinceNanos())). Rules take precedence. A ping with <code>schedule=none${stated.settings().runLabels().isPresent() ? "&run_labels=none" : ""}</code> removes these settings.</p>
 @endif
 @if(subject.retireHostUrl().isPresent() && subject.hasDataToRetire() && frame.canDelete(subject.check().lastGroup()))
-<p data-key="host"><button type="button" class="quiet danger" data-script hidden data-retire-host="${subject.retireHostUrl().get()}">Retire this host in all jobs…</button></p>
+<p data-key="host"><button type="button" class="danger" data-script hidden data-retire-host="${subject.retireHostUrl().get()}">Retire this host in all jobs…</button></p>
 @endif
 <h2>Report a run</h2>
 @if(ping.isPresent())

@@ -169,18 +169,19 @@ class WrapperTest {
 
         JsonObject check = check(job + "/a b");
         assertThat(read("err")).isEmpty();
-        assertThat(new Gson().fromJson(check.get("labels"), Map.class))
-                .isEqualTo(Map.of(
-                        "job",
-                        job + "/a b",
-                        "path",
-                        "/../ü &?%\"\\\n=x",
-                        "status",
-                        "fail",
-                        "empty",
-                        "",
-                        "pod",
-                        "etl-29001440-x7k2p"));
+        assertThat(check.get("labels"))
+                .isEqualTo(new Gson()
+                        .toJsonTree(Map.of(
+                                "job",
+                                job + "/a b",
+                                "path",
+                                "/../ü &?%\"\\\n=x",
+                                "status",
+                                "fail",
+                                "empty",
+                                "",
+                                "pod",
+                                "etl-29001440-x7k2p")));
         assertThat(check.getAsJsonArray("runs")).hasSize(1);
         assertThat(node.gateway().scrapePushed().text())
                 .containsPattern("\nrows\\{.*" + job)
@@ -215,14 +216,23 @@ class WrapperTest {
 
     @ParameterizedTest
     @MethodSource(SHELLS)
-    void aSignalToTheWholeGroupLosesNoOutput(String shell) throws Exception {
+    void aSignalToTheWholeGroupArrivesOnceAndLosesNoOutput(String shell) throws Exception {
         int code = run(
                 shell,
-                "exec setsid -w env --default-signal RUN $JOB -- sh -c 'trap \"echo last words; exit 4\" TERM; kill -s TERM 0; sleep 9'");
+                "exec setsid -w env --default-signal RUN $JOB -- sh -c 'trap \"echo last words\" TERM; kill -s TERM 0; sleep 0.5; exit 4'");
 
         assertThat(code).isEqualTo(4);
-        assertThat(read("out")).contains("last words");
+        assertThat(read("out")).isEqualTo("last words\n");
         assertThat(failure("output")).contains("last words", "received SIGTERM");
+    }
+
+    @ParameterizedTest
+    @MethodSource(SHELLS)
+    void aSlowReaderGetsAllOutputBeforeTheWrapperExits(String shell) throws Exception {
+        run(shell, "(RUN $JOB -- sh -c 'seq 30000; echo last; exit 1'; echo after) | (sleep 1.5; tail -n 2)");
+
+        assertThat(read("out")).isEqualTo("last\nafter\n");
+        assertThat(failure("output")).endsWith("last");
     }
 
     @ParameterizedTest
@@ -299,8 +309,9 @@ class WrapperTest {
     void aHangingGatewayDoesNotHoldBackTheJobAndSeesNoPasswordInTheProcessList() throws Exception {
         Files.writeString(
                 directory.resolve("conf"), "\uFEFF# A comment\r\n\r\n user = batch \r\npassword = \"s3\\c\"r#t $x\"");
+        Process wrapper;
         try (ServerSocket gateway = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-            Process wrapper = prepare(
+            wrapper = prepare(
                             "dash",
                             "exec RUN $JOB --config conf --url http://127.0.0.1:" + gateway.getLocalPort()
                                     + " -- echo ran")
@@ -321,10 +332,36 @@ class WrapperTest {
                         .noneMatch(line -> line.contains("r#t"));
                 Await.until("the job has run", () -> read("out").equals("ran\n"));
             }
-            gateway.close();
-            assertThat(finish(wrapper)).isZero();
-            assertThat(read("err")).hasLineCount(1);
         }
+        assertThat(finish(wrapper)).isZero();
+        assertThat(read("err")).hasLineCount(1);
+    }
+
+    @Test
+    void aJobThatIsStoppedWhileItsStartIsReportedDoesNotRun() throws Exception {
+        Process wrapper;
+        try (ServerSocket gateway = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            wrapper = prepare("dash", "exec RUN $JOB --url http://127.0.0.1:" + gateway.getLocalPort() + " -- echo ran")
+                    .start();
+            try (Socket start = gateway.accept()) {
+                assertThat(start.getInputStream().read()).isPositive();
+                wrapper.destroy();
+            }
+        }
+
+        assertThat(finish(wrapper)).isEqualTo(143);
+        assertThat(read("out")).isEmpty();
+    }
+
+    @Test
+    void anInnerWrapperUsesItsOwnFileAndLabels() throws Exception {
+        Files.writeString(directory.resolve("conf"), "url = " + node.gateway().url() + "/other");
+
+        run(
+                "dash",
+                "OTEL_RESOURCE_ATTRIBUTES=a=b RUN $JOB --label instance=outer -- RUN inner --config conf -- printenv QUORUMGATE_URL OTEL_RESOURCE_ATTRIBUTES");
+
+        assertThat(read("out")).endsWith("/other\na=b,quorumgate.label.job=inner\n");
     }
 
     @Test

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 record CheckHistory(CheckRuns check) {
     /**
      * Returns the latest failures, newest first. The check's own runs add those that the failure history lacks, such as
-     * unfinished runs, which only the passing of time makes failures.
+     * unfinished runs, which only the passing of time makes failures. Rejections that have made room stay out.
      *
      * @param groups the keys of the check's groups
      */
@@ -37,6 +37,7 @@ record CheckHistory(CheckRuns check) {
                 .toList();
         Stream<RunResult> others = check.results().stream()
                 .filter(result -> result.isFailure()
+                        && (kept.isEmpty() || !result.isRejected())
                         && kept.stream()
                                 .noneMatch(each -> each.timeNanos() == result.timeNanos()
                                         && each.key().equals(result.key())));

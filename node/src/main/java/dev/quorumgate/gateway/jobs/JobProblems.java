@@ -70,6 +70,7 @@ public record JobProblems(
                 Comparator.comparingLong(FailureCause::timeNanos).reversed().thenComparing(FailureCause::key),
                 JOBS_MAX);
         Map<String, Job.State> states = new TreeMap<>();
+        Map<String, Job.State> otherStates = new TreeMap<>();
         List<Map.Entry<String, JobRunCounters>> runCounters = collectRunCounters(evaluator);
         Set<String> counted = runCounters.stream().map(Map.Entry::getKey).collect(Collectors.toSet());
         evaluator.scanJobs(
@@ -81,15 +82,18 @@ public record JobProblems(
                         return;
                     }
                     JobStatus status = evaluator.statusOf(job);
-                    boolean isCounted = counted.remove(job);
-                    status.state()
-                            .filter(state -> isCounted
-                                    || ((state.isProblem() || state == Job.State.PAUSED) && states.size() < JOBS_MAX))
-                            .ifPresent(state -> states.put(job, state));
+                    if (counted.remove(job)) {
+                        status.state().ifPresent(state -> states.put(job, state));
+                    } else if (otherStates.size() < JOBS_MAX) {
+                        status.state()
+                                .filter(state -> state.isProblem() || state == Job.State.PAUSED)
+                                .ifPresent(state -> otherStates.put(job, state));
+                    }
                     status.failure().ifPresent(failing::offer);
                     status.alerts().forEach(alert -> alerts.offer(alert.at(now)));
                     status.overdueAt().ifPresent(since -> overdue.offer(Map.entry(job, Duration.between(since, now))));
                 });
+        states.putAll(otherStates);
         // The scan skips only jobs without settings or problems.
         counted.stream()
                 .filter(evaluator.view()::hasJob)

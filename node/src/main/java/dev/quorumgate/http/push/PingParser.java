@@ -1,6 +1,7 @@
 package dev.quorumgate.http.push;
 
 import dev.quorumgate.common.text.ControlCharacters;
+import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.push.Ping;
 import dev.quorumgate.gateway.rules.JobSettingsParser;
@@ -11,6 +12,7 @@ import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.JobSettings;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Parses a ping from its {@link PingPath}, {@link PingQuery} and {@link PingForm}. A ping that reports no result is a
@@ -27,21 +29,23 @@ record PingParser(GroupingKey key, PingQuery url) {
     /** Returns the job settings in the query of a push as a ping without a result, or empty if it tries to set none. */
     static Optional<Ping> parseSettingsOfPush(GroupingKey key, String rawQuery) {
         PingQuery query = new PingQuery(QueryString.parse(rawQuery), Optional.of(PingResult.LOG));
-        return Optional.of(new PingParser(key, query).parse())
+        // The Pushgateway ignores the query, so a parameter that only resembles a setting may be the sender's own.
+        boolean namesSchedule = Stream.of("schedule", "expected_every").anyMatch(query.parameters()::containsKey);
+        return Optional.of(new PingParser(key, query).toPing(query, namesSchedule))
                 .filter(ping -> !ping.settings().equals(JobSettings.NONE)
                         || !ping.settingsError().isEmpty());
     }
 
     Ping parse() {
-        return toPing(url);
+        return toPing(url, /* mayFailSchedule= */ true);
     }
 
     /** Returns the ping with the parameters in a form body, or empty if that body is the run's output. */
     Optional<Ping> parseWithForm(String body) {
-        return PingForm.addTo(url, body).map(this::toPing);
+        return PingForm.addTo(url, body).map(query -> toPing(query, /* mayFailSchedule= */ true));
     }
 
-    private Ping toPing(PingQuery query) {
+    private Ping toPing(PingQuery query, boolean mayFailSchedule) {
         PingResult result = query.result().orElse(PingResult.SUCCESS);
         JobSettingsParser.Result parsed = JobSettingsParser.parse(query.parameters());
         String host = firstValue(query, "host").strip().replaceAll("\\s+", " ");
@@ -54,7 +58,7 @@ record PingParser(GroupingKey key, PingQuery url) {
                 firstValue(query, "msg"),
                 parsed.settings(),
                 parsed.error().map(ControlCharacters::escape),
-                parsed.scheduleError().map(ControlCharacters::escape),
+                mayFailSchedule ? parsed.scheduleError().map(ControlCharacters::escape) : Reason.NONE,
                 result.reason());
     }
 

@@ -13,6 +13,7 @@ import dev.quorumgate.state.entry.Caller;
 import dev.quorumgate.state.entry.EntryContext;
 import dev.quorumgate.state.rules.JobSettings;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.runs.JobRunCounters;
 import dev.quorumgate.state.runs.PingGauges;
 import dev.quorumgate.state.runs.PingHistory;
 import dev.quorumgate.state.runs.PingSettings;
@@ -102,11 +103,21 @@ final class PingExecutor {
         }
         runs.pings()
                 .lastFinishedRun()
-                .filter(run -> ping.signal().isRunEnd() && run.isFailure())
+                .filter(run -> ping.signal().isRunEnd() && (run.isFailure() || hasExceededLimit(run, runs)))
                 .ifPresent(failure -> entry.history()
                         .failures()
-                        .add(key, failure, runs.pings().output()));
+                        .add(key, failure, failure.isFailure() ? runs.pings().output() : ""));
         return recordRunAndSettings(stored, runs, refusal);
+    }
+
+    /** A run that succeeds too late has counted as a failure in the meantime. */
+    private boolean hasExceededLimit(Run run, RunHistory runs) {
+        return entry.format().keepsFailureHistory()
+                && run.duration()
+                        .flatMap(duration -> JobRunCounters.findConfiguredLimit(
+                                        key, runs.settings(), delta.rules().document(), delta.matcher())
+                                .filter(limit -> duration.compareTo(limit) > 0))
+                        .isPresent();
     }
 
     /** Stores the run history and the ping settings, and returns the ping's outcome. */

@@ -2,8 +2,11 @@ package dev.quorumgate.state.runs;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Hash64;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -32,13 +35,22 @@ public record GroupFailures(GroupingKey key, List<FailedRun> runs, long trashedU
                 .toList();
     }
 
-    /** Returns a copy with a failure added, unless it is already there or older than all that are kept. */
+    /**
+     * Returns a copy with a failure added, unless it is already there. Earlier rejections make room first, because a
+     * sender that retries produces many.
+     */
     public GroupFailures with(FailedRun failure) {
         List<FailedRun> all = Stream.concat(runs.stream(), Stream.of(failure))
                 .distinct()
                 .sorted(Comparator.comparingLong(each -> each.run().timeNanos()))
-                .toList();
-        return new GroupFailures(key, all.subList(Math.max(0, all.size() - RUNS_MAX), all.size()), trashedUntilNanos);
+                .collect(Collectors.toCollection(ArrayList::new));
+        if (all.size() > RUNS_MAX) {
+            all.remove(IntStream.range(0, RUNS_MAX)
+                    .filter(i -> all.get(i).run().kind() == Run.Kind.REFUSED)
+                    .findFirst()
+                    .orElse(0));
+        }
+        return new GroupFailures(key, all, trashedUntilNanos);
     }
 
     public GroupFailures withoutOldest() {

@@ -96,6 +96,27 @@ class FailureHistoryTest {
     }
 
     @Test
+    void repeatedRejectionsDisplaceOnlyEachOther() throws IOException {
+        scene.backdate("40H").post("/ping/job/etl/3", "Tuesday");
+        for (int hours = 30; hours > 0; hours--) {
+            scene.backdate(hours + "H").post("/metrics/job/etl", "rows many" + hours + "\n");
+        }
+
+        assertThat(failures("etl", "output")).hasSize(10).endsWith("Tuesday");
+    }
+
+    @Test
+    void keepsARunThatSucceededTooLate() throws IOException {
+        scene.backdate("9H").get("/ping/job/etl/start?max_duration=1h");
+        scene.backdate("6H").get("/ping/job/etl/0");
+        scene.backdate("30M").get("/ping/job/etl/start");
+        scene.backdate("1M").get("/ping/job/etl/0");
+
+        assertThat(failures("etl", "reason")).containsExactly("the run succeeded only after its time limit");
+        assertThat(scene.fetchJobViaCli("etl").get("state").asText()).isEqualTo("new");
+    }
+
+    @Test
     void failedPodsOutliveTheirGroups() throws IOException {
         scene.backdate("99H")
                 .applyRules("rules: [{match: '{}', expire_after: 1s, keep_push_time: 0s, expected_every: 1h}]");

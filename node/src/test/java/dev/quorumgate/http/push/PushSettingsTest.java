@@ -66,6 +66,14 @@ class PushSettingsTest {
     }
 
     @Test
+    void aParameterThatOnlyResemblesASettingFailsNoCheck() throws IOException {
+        Reply reply = scene.server.put("/metrics/job/etl?interval=5m&timezone=UTC", "rows 1\n");
+
+        assertThat(reply.header(HintHeader.NAME)).contains("write expected_every instead of interval");
+        assertThat(scene.jobStates()).containsExactly("etl new");
+    }
+
+    @Test
     void duringAnUpgradeThePushSucceedsWithAHint() throws IOException {
         scene.server.log.useFormat(LogFormat.OLDEST_WRITTEN);
 

@@ -53,7 +53,7 @@ public final class JobRetireCommand extends DeletionCommand {
         if (preview.getMatchingCount() < preview.getGroups()) {
             printMessage("showing " + preview.getMatchingCount() + " of " + preview.getGroups() + " groups");
         }
-        return finishPreview("nothing was retired: it has " + preview.getGroups() + " groups; --expect="
+        return finishPreview("nothing was retired: the selection has " + preview.getGroups() + " groups; --expect="
                 + preview.getGroups() + " retires them");
     }
 

@@ -108,6 +108,10 @@ public record RunResult(
         return failure != null && failure.cause() == FailureCause.Cause.UNFINISHED;
     }
 
+    public boolean isRejected() {
+        return failure != null && failure.cause() == FailureCause.Cause.REFUSED;
+    }
+
     /**
      * Returns whether this result is a later run of the same group as {@code earlier}. A group's runs are sequential,
      * except for OTLP processes, which share a group, and unfinished runs.

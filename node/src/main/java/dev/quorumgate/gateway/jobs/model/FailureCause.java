@@ -147,7 +147,10 @@ public record FailureCause(
         String value = formatNumber(failedRun.value());
         boolean hasDetail = !failedRun.detail().isEmpty();
         return switch (failedRun.kind()) {
-            case EXITED -> Reason.ofPublic("exit code " + value + SIGNALS.getOrDefault((long) failedRun.value(), ""));
+            case EXITED ->
+                failedRun.isFailure()
+                        ? Reason.ofPublic("exit code " + value + SIGNALS.getOrDefault((long) failedRun.value(), ""))
+                        : Reason.of("the run succeeded only after its time limit");
             case FAILED ->
                 hasDetail
                         ? failedRun.reason().orInput("cannot read the ping's result")
