@@ -193,14 +193,12 @@ public final class SortedTree<K, V> implements Iterable<Leaf<K, V>> {
     /** Visits the entries in ascending key order, starting at {@code first}, until {@code visitor} returns false. */
     public void visitFrom(K first, BiPredicate<? super K, ? super V> visitor) {
         LeafIterator<K, V> leaves = new LeafIterator<>(root, first, order);
-        boolean shouldContinue = true;
-        boolean isBeforeFirst = true;
-        while (shouldContinue && leaves.hasNext()) {
+        for (boolean isFirstLeaf = true; leaves.hasNext(); isFirstLeaf = false) {
             Leaf<K, V> leaf = leaves.next();
-            // Only the first leaf can have lower keys.
-            for (int position = 0; shouldContinue && position < leaf.size(); position++) {
-                isBeforeFirst = isBeforeFirst && order.compare(leaf.key(position), first) < 0;
-                shouldContinue = isBeforeFirst || visitor.test(leaf.key(position), leaf.value(position));
+            for (int position = isFirstLeaf ? leaf.ceilingIndex(first, order) : 0; position < leaf.size(); position++) {
+                if (!visitor.test(leaf.key(position), leaf.value(position))) {
+                    return;
+                }
             }
         }
     }

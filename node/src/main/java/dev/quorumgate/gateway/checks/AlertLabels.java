@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.checks;
 
+import com.google.common.collect.Iterables;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -9,7 +10,6 @@ import dev.quorumgate.state.rules.Rules;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 
 /**
  * Builds the labels that are used to route and silence a group's alerts, from the grouping labels and the matching
@@ -38,11 +38,12 @@ public final class AlertLabels {
 
     /** Returns the value that a rule or else the grouping key gives to a label, or an empty string. */
     public static String valueOf(String name, GroupingKey group, Rules rules) {
-        return Stream.concat(rules.labelsOf(group).stream(), group.labels().stream())
-                .filter(label -> label.name().equals(name))
-                .map(label -> Utf16.truncate(label.value(), LENGTH_MAX))
-                .findFirst()
-                .orElse("");
+        for (Label label : Iterables.concat(rules.labelsOf(group), group.labels())) {
+            if (label.name().equals(name)) {
+                return Utf16.truncate(label.value(), LENGTH_MAX);
+            }
+        }
+        return "";
     }
 
     /** Returns whether a rule may set an alert label with the given name. */

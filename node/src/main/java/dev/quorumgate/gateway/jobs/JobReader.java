@@ -326,17 +326,17 @@ final class JobReader {
             }
         }
         Rules rules = policies.rules();
-        return (keys.isEmpty()
-                        ? rules.findExpectations(job).stream()
-                                .map(rule -> rule.selector().commonKey())
-                                .filter(this::isVisible)
-                                .limit(groupsMax)
-                        : keys.stream())
-                .map(key -> AlertLabels.valueOf(name, key, rules))
-                .filter(value -> !value.isEmpty())
-                .distinct()
-                .sorted()
-                .toList();
+        if (keys.isEmpty()) {
+            rules.findExpectations(job).stream()
+                    .map(rule -> rule.selector().commonKey())
+                    .filter(this::isVisible)
+                    .limit(groupsMax)
+                    .forEach(keys::add);
+        }
+        Set<String> values = new TreeSet<>();
+        keys.forEach(key -> values.add(AlertLabels.valueOf(name, key, rules)));
+        values.remove("");
+        return List.copyOf(values);
     }
 
     private GroupRuns toGroupRuns(Group group, GroupRuns.Presence presence) {

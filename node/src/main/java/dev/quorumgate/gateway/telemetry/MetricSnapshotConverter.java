@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -108,7 +109,10 @@ final class MetricSnapshotConverter {
     }
 
     private List<Label> withInstanceLabel(Stream<Label> labels) {
-        return Stream.concat(labels, instance.stream()).sorted(Label.BY_NAME).toList();
+        List<Label> all = labels.collect(Collectors.toCollection(ArrayList::new));
+        instance.ifPresent(all::add);
+        all.sort(Label.BY_NAME);
+        return all;
     }
 
     private static Metric.Builder toCounterProto(CounterSnapshot.CounterDataPointSnapshot point) {
