@@ -66,6 +66,7 @@ class ConcurrentReadsTest {
             "/rules",
             "/login",
             "/docs",
+            "/quorumgate-run",
             "/cluster",
             "/status",
             "/-/healthy",
