@@ -46,6 +46,8 @@ class CliStreamsTest {
             import DIR/old.qgb --job=base
             job list
             job refused -o json
+            job pause a --for=1h
+            job resume a
             job retire a --dry-run
             group list
             group get --job=a
