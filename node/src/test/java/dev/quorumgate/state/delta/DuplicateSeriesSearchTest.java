@@ -50,8 +50,8 @@ class DuplicateSeriesSearchTest {
                 .singleElement()
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
-                        rejected ->
-                                assertThat(rejected.reason()).isEqualTo(LegacyDuplicateSearch.LIMIT_EXCEEDED_MESSAGE));
+                        rejected -> assertThat(rejected.reason().stored())
+                                .isEqualTo(LegacyDuplicateSearch.LIMIT_EXCEEDED_MESSAGE));
         assertThat(current.outcomes()).containsExactly(Outcome.ACCEPTED);
         assertThat(oldSmall.outcomes()).containsExactly(Outcome.ACCEPTED);
         assertThat(oldLarge.next().seriesCount()).isEqualTo(view.seriesCount() + 2); // the rejected group's time gauges
