@@ -75,7 +75,7 @@ class WrappedJobsTest {
         Wrapper.run(
                 "",
                 "etl --config " + file + " --label 'path=/var/a b' --otlp",
-                "PYTHONPATH=" + ClientTools.fetchLibrary("otel-python") + " python3 " + exporter);
+                ClientTools.fetchLibrary("otel-python") + "/bin/python " + exporter);
         Wrapper.run("", "settle --config " + file + " --every 1s --grace 1s", "true");
         Shell.Result lockedOut = Wrapper.run("", "settle --config " + outdated, "true");
 

@@ -50,7 +50,7 @@ class DuplicateSeriesSearchTest {
                 .singleElement()
                 .isInstanceOfSatisfying(
                         Outcome.Rejected.class,
-                        rejected -> assertThat(rejected.reason().stored())
+                        rejected -> assertThat(rejected.reason().text())
                                 .isEqualTo(LegacyDuplicateSearch.LIMIT_EXCEEDED_MESSAGE));
         assertThat(current.outcomes()).containsExactly(Outcome.ACCEPTED);
         assertThat(oldSmall.outcomes()).containsExactly(Outcome.ACCEPTED);
