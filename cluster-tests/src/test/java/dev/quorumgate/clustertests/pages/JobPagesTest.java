@@ -100,7 +100,7 @@ class JobPagesTest {
         browser.hover(".brand");
         gateway.get("/ping/job/borg/0");
         browser.awaitText("h1", "ok");
-        browser.awaitText(".history", "Insufficient free space");
+        browser.awaitText(".failures", "Insufficient free space");
 
         for (String page : List.of("/", "/job?name=sync-prices", "/job?name=updates", "/rules", "/group?job=db-dump")) {
             browser.emulatePhone(700);
@@ -165,12 +165,13 @@ class JobPagesTest {
                 .isEqualTo(0L);
         browser.click(".job-name");
         browser.click(".history summary");
+        browser.click(".failures summary");
         assertThat(browser.runScript("""
                 return [...document.querySelectorAll('.output')].map(output => {
                   const [box, text] = [output, output.firstChild].map(each => each.getBoundingClientRect());
                   return text.top < box.top && text.bottom <= box.bottom;
                 })
-                """)).isEqualTo(List.of(true, true));
+                """)).isEqualTo(List.of(true, true, true));
     }
 
     @Test
