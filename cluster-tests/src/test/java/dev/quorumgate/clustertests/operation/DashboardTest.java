@@ -2,15 +2,11 @@ package dev.quorumgate.clustertests.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.FreePorts;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.shipped.Dashboard;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,12 +25,8 @@ class DashboardTest {
         ClusterNode node = run.cluster().nodes(1).start().node("n1");
         node.gateway().push("/job/etl/shard/120", "rows 1\n");
         node.gateway().get("/ping/job/backup/1");
-        Path configuration = Files.writeString(
-                run.directory("prometheus").resolve("prometheus.yml"),
-                "scrape_configs: [{job_name: quorumgate, honor_labels: true, scrape_interval: 1s, static_configs: [{targets: ['%s']}]}]"
-                        .formatted(node.address().http()));
-        Prometheus prometheus = Prometheus.start(
-                run, "prometheus", List.of(), configuration, "127.0.0.1:" + FreePorts.allocate(), List.of());
+        Prometheus prometheus =
+                Prometheus.startForDashboards(run, node.address().http());
         prometheus.awaitScrapes(3);
 
         assertThat(Dashboard.load().renderAsText(prometheus))

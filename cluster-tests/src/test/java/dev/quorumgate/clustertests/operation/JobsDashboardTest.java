@@ -2,7 +2,6 @@ package dev.quorumgate.clustertests.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.FreePorts;
 import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
@@ -11,8 +10,6 @@ import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.shipped.Dashboard;
 import dev.quorumgate.clustertests.harness.shipped.Wrapper;
 import dev.quorumgate.clustertests.wiring.InProcessCli;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -29,12 +26,8 @@ class JobsDashboardTest {
             Wrapper.run(url, job + " --every 1d", "true");
         }
         InProcessCli.of(node).runChecked("job", "pause", "idle", "--for=1d");
-        Path configuration = Files.writeString(
-                run.directory("prometheus").resolve("prometheus.yml"),
-                "scrape_configs: [{job_name: quorumgate, honor_labels: true, scrape_interval: 1s, static_configs: [{targets: ['%s']}]}]"
-                        .formatted(node.address().http()));
-        Prometheus prometheus = Prometheus.start(
-                run, "prometheus", List.of(), configuration, "127.0.0.1:" + FreePorts.allocate(), List.of());
+        Prometheus prometheus =
+                Prometheus.startForDashboards(run, node.address().http());
         prometheus.awaitScrapes(2);
         Dashboard all = Dashboard.loadJobs(".*");
         Dashboard web = Dashboard.loadJobs("web");

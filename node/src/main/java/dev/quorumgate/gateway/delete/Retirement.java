@@ -35,10 +35,6 @@ public record Retirement(Optional<JobTarget> target, Optional<GroupSelector> sel
      */
     public record Result(long groups, int notRestorable, OptionalLong deletionId, List<String> warnings) {}
 
-    public Retirement(String job, Optional<String> checkId, OptionalLong expectedCount) {
-        this(Optional.of(new JobTarget(job, checkId)), Optional.empty(), expectedCount);
-    }
-
     /**
      * Reads the parameters of a request.
      *
@@ -47,7 +43,7 @@ public record Retirement(Optional<JobTarget> target, Optional<GroupSelector> sel
     public static Retirement of(String job, Optional<String> checkId, List<String> matchers, OptionalLong expectedCount)
             throws InvalidParameterException {
         if (matchers.isEmpty()) {
-            return new Retirement(job, checkId, expectedCount);
+            return new Retirement(Optional.of(new JobTarget(job, checkId)), Optional.empty(), expectedCount);
         }
         if (!job.isEmpty() || checkId.isPresent()) {
             throw new InvalidParameterException(

@@ -43,9 +43,10 @@ public final class RecentRefusals {
                 isPolling.set(false);
             });
         }
+        Redactor redactor = new Redactor(permissions);
         return new StandingRejections(
                 Stream.concat(local.entries().stream(), ofOthers.stream())
-                        .flatMap(push -> new Redactor(permissions).redact(push).stream())
+                        .flatMap(push -> redactor.redact(push).stream())
                         .sorted(Comparator.comparing(RefusedPush::time).reversed())
                         .toList(),
                 view);

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 /**
  * A failed run with the end of its output, as the failure history keeps it.
  *
- * @param bytes the estimated size in memory, which determines what is evicted, and so is part of the log format
+ * @param bytes the estimated size in memory, which affects eviction and is therefore part of the log format
  */
 public record FailedRun(Run run, String output, long bytes, long hash) {
     private static final long OVERHEAD_BYTES = 240;

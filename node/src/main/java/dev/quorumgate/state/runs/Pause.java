@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
  * excused.
  *
  * @param isResumed true if it was ended early. It is then over whatever a reader's clock says
- * @param user who set it
+ * @param user the name of the user who set it
  * @param source that client's address
  */
 public record Pause(
         Target target, long sinceNanos, Duration duration, boolean isResumed, String user, String source, String note) {
     /**
-     * What is paused.
+     * The paused job or check.
      *
      * @param key the labels of a check, or only the job label
      * @param isWholeJob true for all checks of the job, including later ones

@@ -67,7 +67,7 @@ class PauseTest {
                 .containsPattern("the job is paused until .* by \\(anonymous\\) from .*: moving <b>");
         assertThat(server.get("/job?name=etl").text())
                 .contains("Paused by", "moving &lt;b&gt;", "exit code 2")
-                .doesNotContain("127.0.0.1:" + "x");
+                .doesNotContain("from 127.0.0.1");
 
         assertThat(scene.runCli("job", "resume", "etl").out()).contains("2");
 

@@ -96,7 +96,7 @@ final class ScheduledJob {
         }
     }
 
-    /** What is paused from the first broken run until three intervals after it would alert, and how the pause ends. */
+    /** The scope of a pause, and how it ends. It lasts from the first broken run until three intervals after the alert is due. */
     private enum Pausing {
         NONE,
         JOB,

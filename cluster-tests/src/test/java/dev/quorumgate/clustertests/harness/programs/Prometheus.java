@@ -69,6 +69,15 @@ public final class Prometheus {
                 List.of());
     }
 
+    /** Starts a Prometheus server that scrapes a node every second, under the job name that the dashboards select. */
+    public static Prometheus startForDashboards(TestRun run, String target) throws IOException, InterruptedException {
+        Path configuration = Files.writeString(
+                run.directory("prometheus").resolve("prometheus.yml"),
+                "scrape_configs: [{job_name: quorumgate, honor_labels: true, scrape_interval: 1s, static_configs: [{targets: ['%s']}]}]"
+                        .formatted(target));
+        return start(run, "prometheus", List.of(), configuration, "127.0.0.1:" + FreePorts.allocate(), List.of());
+    }
+
     /** Starts the given Prometheus binary, which scrapes the pushed metrics. */
     public static Prometheus startBinary(TestRun run, Path program, String name, String target)
             throws IOException, InterruptedException {

@@ -1,6 +1,7 @@
 package dev.quorumgate.admin.cli.group;
 
 import dev.quorumgate.admin.cli.output.Cell;
+import dev.quorumgate.state.runs.GroupFailures;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -10,7 +11,7 @@ import java.util.Map;
 
 /** Formats the pauses and the latest failures of a job's checks, from their JSON API objects. */
 final class JobHistoryText {
-    private static final int FAILURES_MAX = 10;
+    private static final int FAILURES_MAX = GroupFailures.RUNS_MAX;
 
     private JobHistoryText() {}
 

@@ -24,7 +24,7 @@ public final class JobPauseCommand extends PauseCommand {
             description = "How long, such as 12h or 3d; at most 365d.")
     private String duration = "";
 
-    @Option(names = "--note", paramLabel = "TEXT", description = "The reason, for everybody who can see the job.")
+    @Option(names = "--note", paramLabel = "TEXT", description = "The reason, shown to all users who can see the job.")
     private String note = "";
 
     @Override

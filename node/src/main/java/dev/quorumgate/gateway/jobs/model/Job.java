@@ -103,7 +103,7 @@ public record Job(
     /** The settings declared in pings, with the group, client address and time of their last change. */
     public record DeclaredSettings(JobSettings settings, GroupingKey key, String source, long sinceNanos) {}
 
-    /** A pause that has not ended, with who set it. The address is empty if it is hidden. */
+    /** An active pause, and the user who set it. The address is empty if it is hidden. */
     public record ActivePause(
             Instant since, Instant until, boolean isWholeJob, String user, String source, String note) {}
 
