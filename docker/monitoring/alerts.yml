@@ -271,12 +271,12 @@ groups:
       - alert: QuorumgateLimitReached
         # A limit of 0 is always full. The second line is for pushes that do not fit although some room is left.
         expr: |
-          max by (job, rule, match, limit) (quorumgate_limit_used >= (quorumgate_limit_max > 0))
+          max by (job, rule, source, match, limit) (quorumgate_limit_used >= (quorumgate_limit_max > 0))
           or (sum by (job) (increase(quorumgate_limit_refusals_total[15m])) > 0 unless on (job) quorumgate_limit_used >= (quorumgate_limit_max > 0))
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: Quorumgate has reached {{ with $labels.limit }}the limit {{ . }}{{ else }}a limit{{ end }}{{ with $labels.rule }} of rule {{ . }} {{ $labels.match }}{{ end }}.
+          summary: Quorumgate has reached {{ with $labels.limit }}the limit {{ . }}{{ else }}a limit{{ end }}{{ with or $labels.source $labels.rule }} of rule {{ . }} {{ $labels.match }}{{ end }}.
           description: Pushes that add groups or series are rejected, and their metrics are missing from Prometheus. Other pushes succeed.
           runbook_url: '{{ query "quorumgate_docs:info" | first | label "url" }}/docs?page=docs/runbooks/QuorumgateLimitReached.md'
       - alert: QuorumgateScrapesFail

@@ -48,6 +48,10 @@ balancer:
     # With client TLS, HAProxy also uses TLS to the Quorumgate pods, unless this is false or clusterTls.insecure is set. See
     # "Client TLS" in docs/reference/kubernetes.md.
     # toPods: true
+  # A second port of the Service, without TLS, for old senders. It accepts only pushes and pings, and rejects credentials.
+  plaintext:
+    enabled: false
+    port: 9080
   # The following values work like the top-level values of the same name, but apply to the HAProxy pods.
   resources:
     requests: {cpu: 50m, memory: 64Mi}
@@ -109,6 +113,8 @@ trustedProxies: []
 clusterTls:
   # Your own Secret with tls.crt, tls.key and ca.crt.
   secretName: ""
+  # With your own Secret, the certificate names that may use the Raft and admin ports besides those of the pods.
+  allowedNames: []
   # No certificates. Whoever reaches the Raft or admin port can read and wipe all groups, without a password.
   insecure: false
 

@@ -215,6 +215,9 @@ spec:
             - {name: QUORUMGATE_CLUSTER_TLS_CERT_FILE, value: /etc/quorumgate/cluster-tls/tls.crt}
             - {name: QUORUMGATE_CLUSTER_TLS_KEY_FILE, value: /etc/quorumgate/cluster-tls/tls.key}
             - {name: QUORUMGATE_CLUSTER_TLS_CA_FILE, value: /etc/quorumgate/cluster-tls/ca.crt}
+            {{- if (.Values.clusterTls).secretName }}
+            - {name: QUORUMGATE_CLUSTER_TLS_ALLOWED_NAMES, value: {{ prepend (.Values.clusterTls.allowedNames | default list) (printf "*.%s-nodes" $name) | join "," | quote }}}
+            {{- end }}
             # For commands.
             - {name: QUORUMGATE_TLS_CERT_FILE, value: /etc/quorumgate/cluster-tls/tls.crt}
             - {name: QUORUMGATE_TLS_KEY_FILE, value: /etc/quorumgate/cluster-tls/tls.key}

@@ -81,10 +81,14 @@ spec:
 {{- define "quorumgate.users" }}
 {{- with (.Values.webConfiguration).basicAuthUsers }}
 basic_auth_users:
-  {{- range $user, $password := . }}
+  {{- range $user, $passwords := . }}
   {{- /* htpasswd has a random salt, so tools such as Argo CD would see a change each time. */}}
   {{- $salt := printf "%s/%s/%s" (include "quorumgate.namespace" $) (include "quorumgate.name" $) $user | sha256sum | trunc 32 }}
-  {{ $user | quote }}: {{ printf "$sha256$%s$%s" $salt (print $salt $password | sha256sum) | quote }}
+  {{- $hashes := list }}
+  {{- range $password := ternary $passwords (list $passwords) (kindIs "slice" $passwords) }}
+  {{- $hashes = append $hashes (printf "$sha256$%s$%s" $salt (print $salt $password | sha256sum)) }}
+  {{- end }}
+  {{ $user | quote }}: {{ ternary $hashes (first $hashes) (gt (len $hashes) 1) | toJson }}
   {{- end }}
 {{- end }}
 {{- end }}

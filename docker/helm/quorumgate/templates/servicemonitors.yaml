@@ -23,7 +23,8 @@ metadata:
     {{- include "quorumgate.objectLabels" (list .) | nindent 4 }}
 stringData:
   user: {{ $user | quote }}
-  password: {{ get $users $user | quote }}
+  {{- $passwords := get $users $user }}
+  password: {{ ternary $passwords (list $passwords) (kindIs "slice" $passwords) | first | quote }}
 ---
 {{- end }}
 # The pushed metrics, from any HAProxy. Prometheus discovers each HAProxy, but must scrape the service once. Targets that are

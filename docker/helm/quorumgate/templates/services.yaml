@@ -54,6 +54,9 @@ spec:
       {{- with .appProtocol }}
       appProtocol: {{ . }}
       {{- end }}
+    {{- if ($balancer.plaintext).enabled }}
+    - {name: plaintext, port: {{ $balancer.plaintext.port | default 9080 }}, targetPort: plaintext}
+    {{- end }}
   {{- end }}
 ---
 # The names of the nodes for each other. They need these names before any of them is ready.

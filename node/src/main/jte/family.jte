@@ -2,10 +2,12 @@
 @import dev.quorumgate.http.pages.view.DisplayFormat
 @import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.GroupRow
+@import dev.quorumgate.gateway.query.SeriesFocus
 @import java.util.List
 @param PageLayout frame
 @param GroupRow group
 @param FamilyView family
+@param SeriesFocus focus
 @param boolean open
 @param boolean mayDelete
 <%-- A page may have 500 of these buttons, so the style sheet replaces their usual attributes. --%>
@@ -50,10 +52,10 @@
 </tbody>
 </table>
 @endif
-@if(family.omittedSeriesCount() > 0)
-<p class="muted">${DisplayFormat.formatCount(family.omittedSeriesCount())} more series are not shown; see the exposition text.</p>
-@elseif(family.omitsDistribution())
-<p class="muted">Details are not shown; see the exposition text.</p>
+@if(family.omitsDistribution())
+<p><a href="${group.links().metricUrl(focus.words(), family.name(), 0)}">Show details</a></p>
+@elseif(family.countRemainingSeries(focus.offset()) > 0)
+<p class="muted">${DisplayFormat.formatCount(family.countRemainingSeries(focus.offset()))} more series are not shown. <a href="${group.links().metricUrl(focus.words(), family.name(), focus.offset() + family.series().size())}">Show the next series</a></p>
 @endif
 @if(mayDelete && family.buildSelector(List.of()).isPresent())
 <button data-delete-metric="${family.buildSelector(List.of()).get()}">Delete metric…</button>

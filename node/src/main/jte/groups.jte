@@ -68,7 +68,7 @@
 </tr></thead>
 <tbody id="rows">
 @for(var row : page.rows())
-@template.grouprow(frame = frame, row = row, search = filter.search())
+@template.grouprow(frame = frame, row = row, search = filter.search(), words = page.searchWords())
 @endfor
 </tbody>
 </table>

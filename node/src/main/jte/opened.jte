@@ -29,7 +29,7 @@
 <div><dt>${group.row().isExpired() ? "Push time expires" : "Expires"}</dt><dd>@if(group.rules().expiry().isPresent())@template.due(frame = frame, time = group.rules().expiry().get())@else never@endif</dd></div>
 </dl>
 @for(var rule : group.rules().appliedRules())
-<p class="applied"><a href="${Links.ruleUrl(rule.number())}">Rule ${rule.number()}</a> <code>${String.join(", ", rule.settings())}</code></p>
+<p class="applied"><a href="${Links.ruleUrl(rule.number())}">Rule ${rule.id()}</a> <code>${String.join(", ", rule.settings())}</code></p>
 @endfor
 <ul class="values times">
 @for(var time : group.timeFamilies())
@@ -38,11 +38,13 @@
 </ul>
 @if(group.row().isExpired())
 <p class="empty">The metrics of this group have expired because of a <a href="docs?page=docs/rules.md">rule</a>. The <a href="trash">trash</a> keeps them for up to a day.</p>
+@elseif(!group.focus().metric().isEmpty())
+<p class="note">${group.families().isEmpty() ? "The group has no such metric." : "Only one metric is shown, from series " + DisplayFormat.formatCount(group.focus().offset() + 1L) + " on."} <a href="${group.row().links().pageUrl()}">Show all metrics</a></p>
 @elseif(group.families().isEmpty())
 <p class="empty">There are no metrics in this group.</p>
 @endif
-@for(var family : group.families())
-@template.family(frame = frame, family = family, group = group.row(), open = group.isSmall(), mayDelete = mayDelete)
+@for(int i = 0; i < group.families().size(); i++)
+@template.family(frame = frame, family = group.families().get(i), group = group.row(), focus = group.focus(), open = group.isExpanded(i), mayDelete = mayDelete)
 @endfor
 @if(group.omittedFamilyCount() > 0)
 <p class="muted">${DisplayFormat.formatCount(group.omittedFamilyCount(), "more metric")} not shown. <a href="${group.row().links().textFormatUrl()}">View all metrics as text</a></p>

@@ -9,6 +9,9 @@
 @if(!page.deviatingMembers().isEmpty())
 <p class="missed" data-key="deviating">The rules file of ${String.join(" and ", page.deviatingMembers())} is invalid, or differs from these rules. It applies once it is valid, and a majority of the voters has it.</p>
 @endif
+@if(!page.errors().isEmpty())
+<pre class="reason" data-key="errors">${String.join("\n", page.errors())}</pre>
+@endif
 @if(page.paging().total() == 0)
 <div class="empty"><p>${!page.search().isEmpty() ? "No rules match." : page.isComplete() ? "There are no rules." : "No rule matches your groups."}</p></div>
 @endif
@@ -22,7 +25,7 @@
 <tbody>
 @for(var row : page.rows())
 <tr id="rule-${row.number()}" data-key="${row.number()}">
-<th scope="row" class="what"><strong>${row.number()}.</strong> <code>${row.selector()}</code> <span class="muted">${row.source()}</span>
+<th scope="row" class="what"><strong>${row.id()}</strong> <code>${row.selector()}</code> <span class="muted">${row.source()}</span>
 <ul class="values">@for(var setting : row.settings())<li><b>${setting}</b></li>@endfor</ul>
 </th>
 <td>@for(var limit : row.limits())<p class="${limit.used() >= limit.max() ? "bad" : null}">${DisplayFormat.formatCount(limit.used())} of ${DisplayFormat.formatCount(limit.max())} ${limit.unit()}<svg class="hbar" viewBox="0 0 100 8" preserveAspectRatio="none" aria-hidden="true"><rect class="track" width="100" height="8"/><rect class="fill" width="${limit.percentUsed()}" height="8"/></svg></p>@endfor</td>

@@ -5,7 +5,7 @@
 @param String mistake = ""
 @param Map<String, String> kept = java.util.Map.of()
 !{var isRules = frame.tab() == PageLayout.Tab.RULES;}
-!{var what = isRules ? "Search jobs, settings and files" : frame.tab() == PageLayout.Tab.REFUSED ? "Search jobs and labels" : "Search jobs, metrics and labels";}
+!{var what = isRules ? "Search jobs, settings and files" : frame.tab() == PageLayout.Tab.CREDENTIALS ? "Search jobs and users" : frame.tab() == PageLayout.Tab.REFUSED ? "Search jobs and labels" : "Search jobs, metrics and labels";}
 <h1 class="unseen">${frame.tab().title()}</h1>
 <form class="search" role="search" method="get" action="${frame.tab().href()}">
 <label for="q" class="unseen">${what}</label>

@@ -213,7 +213,7 @@ document.addEventListener("input", (event) => {
 function searchNow() {
   const typed = searchField()?.value.trim();
   const parameters = new URLSearchParams(location.search);
-  for (const name of ["cursor", "offset"]) parameters.delete(name);
+  for (const name of ["cursor", "offset", "rule"]) parameters.delete(name);
   if (typed) parameters.set("q", typed);
   else parameters.delete("q");
   history.replaceState(null, "", `?${parameters}`);
@@ -480,7 +480,9 @@ document.addEventListener("submit", (event) => {
 
 async function restore(address) {
   const result = await change("POST", address, "restored");
-  const { restored, pushed_again: newer, skipped, reason } = result;
+  const { restored, skipped, reason } = result;
+  // The trash does not list the groups that were pushed again, so they are news only within one deletion.
+  const newer = new URL(at(address)).searchParams.has("deletion") ? result.pushed_again : 0;
   return [
     `${groupsAndSeries(restored, result.series_restored)} restored.`,
     newer || result.series_pushed_again ? ` ${groupsAndSeries(newer, result.series_pushed_again)} already had a newer push.` : "",

@@ -69,6 +69,7 @@ import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.LastBackup;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
+import dev.quorumgate.gateway.telemetry.OutdatedLogins;
 import dev.quorumgate.gateway.telemetry.RecentRefusals;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.gateway.telemetry.RuleMetrics;
@@ -310,14 +311,20 @@ final class NodeAssembly implements Closeable {
         Optional<NodeTls> tls = storage.tls();
         RaftNode node = replication.node();
         NodeAlarms alarms = replication.alarms();
-        NodeAdmin admin = components.register("node admin", createNodeAdmin(storage.nodeIdentity(), replication));
+        NodeMetrics metrics = new NodeMetrics(
+                build,
+                config.cluster().isStandalone()
+                        ? Optional.empty()
+                        : Optional.of(storage.identity().node()));
+        NodeAdmin admin = components.register(
+                "node admin", createNodeAdmin(storage.nodeIdentity(), replication, metrics.outdatedLogins()));
         LastBackup lastBackup = new LastBackup(config.storage(), Clock.systemUTC());
         NodeBackups backups = new NodeBackups(admin.self().name(), build.version(), node, quorumClock);
         Optional<ScheduledBackups> schedule = createScheduledBackups(node, backups, lastBackup);
         HostDiagnosticsCollector diagnostics =
                 new HostDiagnosticsCollector(config, webConfig, schedule, healthState.heapUsage());
 
-        NodeMetrics metrics = createMetrics(storage.identity(), node, admin, alarms, lastBackup);
+        registerMetrics(metrics, storage.identity(), node, admin, alarms, lastBackup);
         metrics.registerMemberHealthMetrics(
                 () -> node.isLeader() ? Optional.of(admin.recentReports()) : Optional.empty());
         metrics.registerBackupStatus(() -> schedule.map(ScheduledBackups::status));
@@ -445,7 +452,7 @@ final class NodeAssembly implements Closeable {
                 memberCount,
                 servers.http().scheme(),
                 servers.http().addresses().get(0),
-                !storage.webConfig().state().config().passwords().isEmpty(),
+                storage.webConfig().state().config().requiresLogin(),
                 build.version());
         SystemdNotifier.reportStarted(banner.describeNode());
         banner.print(); // last, because standard output may block
@@ -534,7 +541,7 @@ final class NodeAssembly implements Closeable {
                 this::notReadyReason);
     }
 
-    private NodeAdmin createNodeAdmin(NodeIdentity nodeIdentity, Replication replication) {
+    private NodeAdmin createNodeAdmin(NodeIdentity nodeIdentity, Replication replication, OutdatedLogins logins) {
         NodeReporter reporter = new NodeReporter(
                 replication.bootstrap()::self,
                 build.version(),
@@ -542,8 +549,10 @@ final class NodeAssembly implements Closeable {
                 supervisor.readiness(),
                 replication.alarms(),
                 refusals,
+                logins,
                 () -> webUrl,
                 rulesFile,
+                () -> replication.rulesSync().map(RulesFileSync::findErrors).orElse(List.of()),
                 replication.gate()::isOpen,
                 Clock.systemUTC(),
                 startedAt);
@@ -601,10 +610,14 @@ final class NodeAssembly implements Closeable {
         return thread;
     }
 
-    private NodeMetrics createMetrics(
-            DataDirectory.Identity identity, RaftNode node, NodeAdmin admin, NodeAlarms alarms, LastBackup lastBackup) {
-        NodeMetrics metrics = new NodeMetrics(
-                build, config.cluster().isStandalone() ? Optional.empty() : Optional.of(identity.node()));
+    private void registerMetrics(
+            NodeMetrics metrics,
+            DataDirectory.Identity identity,
+            RaftNode node,
+            NodeAdmin admin,
+            NodeAlarms alarms,
+            LastBackup lastBackup) {
+
         metrics.registerReplicationMetrics(node::status, node::statistics);
         metrics.registerAlarmMetrics(healthState.alarmRegistry()::activeAlarms, () -> Optional.of(alarms.diskSpace()));
         metrics.registerLeaderlessMetrics(node.id(), node::status, alarms.memberReports());
@@ -620,7 +633,6 @@ final class NodeAssembly implements Closeable {
         metrics.registerJobMetrics(
                 new GuardedReader(node)::latestView,
                 new RecentRefusals(identity.node(), refusals, admin::collectReports));
-        return metrics;
     }
 
     private static Map<String, Instant> certificateExpiries(Optional<NodeTls> tls, WebConfigFile webConfig) {
@@ -683,7 +695,8 @@ final class NodeAssembly implements Closeable {
                 node::statistics,
                 admin::localReport,
                 healthState.pushAdmission()::isRejectingPushes,
-                admin::collectReports);
+                admin::collectReports,
+                admin::collectOutdatedLogins);
     }
 
     /** Returns the URL at which the other members' web UIs link to this node. */

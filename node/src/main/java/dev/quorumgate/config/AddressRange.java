@@ -12,7 +12,7 @@ import java.util.Optional;
  */
 public record AddressRange(InetAddress address, int prefixBits) {
     /** Parses {@code ADDRESS} or {@code ADDRESS/BITS}. */
-    static Optional<AddressRange> parse(String text) {
+    public static Optional<AddressRange> parse(String text) {
         String[] parts = text.split("/", 2);
         return parseIpLiteral(parts[0]).flatMap(address -> {
             int addressBits = Byte.SIZE * address.getAddress().length;

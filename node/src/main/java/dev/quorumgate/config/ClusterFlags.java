@@ -1,9 +1,11 @@
 package dev.quorumgate.config;
 
+import com.google.common.base.Splitter;
 import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.common.text.ShellQuoting;
 import dev.quorumgate.common.text.ValidationErrors;
+import dev.quorumgate.common.tls.AllowedNames;
 import dev.quorumgate.storage.directory.DataDirectory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -87,7 +89,14 @@ final class ClusterFlags {
                 deriveListenAddress(Flag.ADMIN_LISTEN_ADDRESS, self, self.adminPort(), listedSelf.isPresent())
                         .orElse(adminListen),
                 tls,
-                adminTls);
+                adminTls,
+                new AllowedNames(Splitter.on(',')
+                        .trimResults()
+                        .omitEmptyStrings()
+                        .splitToList(values.get(Flag.CLUSTER_TLS_ALLOWED_NAMES))));
+        if (tls.isEmpty() && !cluster.allowedNames().names().isEmpty()) {
+            errors.add(Flag.CLUSTER_TLS_ALLOWED_NAMES, "needs certificates; set " + Flag.CLUSTER_TLS_DIR);
+        }
         // After another error, the addresses may be placeholders.
         if (tls.isEmpty() && !isInsecure && errors.isEmpty()) {
             requireLoopback(cluster);

@@ -128,6 +128,10 @@ enum Flag {
             "--cluster.tls-ca-file=",
             "CA certificates (PEM) for verifying members. The node reloads the certificate, key and CA"
                     + " files when they change."),
+    CLUSTER_TLS_ALLOWED_NAMES(
+            "--cluster.tls-allowed-names=",
+            "Comma-separated certificate names of the members and operators that may use the Raft and admin ports,"
+                    + " or * for any. Required unless 'quorumgate tls' created the CA."),
     ADMIN_LISTEN_ADDRESS(
             "--admin.listen-address=127.0.0.1:9192",
             "Listen address for the admin API, used by operators and other nodes. In a cluster, the"

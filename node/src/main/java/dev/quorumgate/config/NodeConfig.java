@@ -2,6 +2,7 @@ package dev.quorumgate.config;
 
 import dev.quorumgate.cluster.model.InitialMembers;
 import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.common.tls.AllowedNames;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -134,7 +135,8 @@ public record NodeConfig(
             ListenAddress listenAddress,
             ListenAddress adminListenAddress,
             Optional<TlsFiles> tls,
-            Optional<TlsFiles> adminTls) {
+            Optional<TlsFiles> adminTls,
+            AllowedNames allowedNames) {
         public Cluster {
             joinAddresses = List.copyOf(joinAddresses);
         }

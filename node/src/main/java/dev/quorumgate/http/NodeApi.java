@@ -325,6 +325,7 @@ public final class NodeApi {
         routes.get("/refused", pages::serveRefusedPushesPage, HandlerLabel.of("refused"));
         routes.get("/trash", pages::serveTrashPage, HandlerLabel.of("trash"));
         routes.get("/rules", pages::serveRulesPage, HandlerLabel.of("rules"));
+        routes.get("/credentials", pages::serveCredentialsPage, HandlerLabel.of("credentials"));
         routes.get("/login", PageRoutes::logIn, HandlerLabel.of("login"));
         routes.get("/docs", pages::serveManualPage, HandlerLabel.of("docs"));
         routes.get("/cluster", pages::serveClusterPage, HandlerLabel.of("cluster"), CLUSTER_STATUS);

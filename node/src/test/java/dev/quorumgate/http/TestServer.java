@@ -62,6 +62,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Runs a node's HTTP server for tests on a free port, backed by a {@link MemoryLog} instead of Raft. */
 public final class TestServer implements AutoCloseable {
@@ -151,7 +152,8 @@ public final class TestServer implements AutoCloseable {
                         Optional::empty,
                         () -> report,
                         () -> pushesRefused,
-                        () -> CompletableFuture.completedFuture(collectClusterView())),
+                        () -> CompletableFuture.completedFuture(collectClusterView()),
+                        () -> CompletableFuture.completedFuture(collectOutdatedLogins())),
                 builder.maxStaleness,
                 readMemory,
                 quitRequests::incrementAndGet);
@@ -186,6 +188,15 @@ public final class TestServer implements AutoCloseable {
                         new ServerLimits.Connections(
                                 10_000, builder.keepAliveConnectionsMax, 12 << 10, builder.idleTimeout)));
         server = api.serve();
+    }
+
+    private ClusterView collectOutdatedLogins() {
+        return ClusterView.of(
+                view.configuration(),
+                Stream.concat(
+                        view.reports().values().stream(),
+                        Stream.of(report.withOutdatedLogins(
+                                metrics.outdatedLogins().entries()))));
     }
 
     /** Returns {@link #view}, with the refused pushes added to this node's report if the report is present. */
@@ -226,7 +237,12 @@ public final class TestServer implements AutoCloseable {
     /** Creates an admin service for this node, which supports only the RPCs for groups and rules. */
     public AdminEndpoint createAdminEndpoint(RpcChannels channels) {
         return new AdminEndpoint(
-                new FakeCluster(),
+                new FakeCluster() {
+                    @Override
+                    public CompletableFuture<ClusterView> collectOutdatedLogins() {
+                        return CompletableFuture.completedFuture(TestServer.this.collectOutdatedLogins());
+                    }
+                },
                 new UnchangingMembership(),
                 channels,
                 log,

@@ -273,6 +273,24 @@ class KubernetesFilesTest {
     }
 
     @Test
+    void rendersPlaintextPortPasswordListAndAllowedNames() throws Exception {
+        Manifest manifest = Manifest.parse(Chart.template("""
+                balancer: {plaintext: {enabled: true, port: 80}}
+                clusterTls: {secretName: own, allowedNames: [alice]}
+                webConfiguration: {basicAuthUsers: {batch: [new, old]}}
+                serviceMonitor: {enabled: true}
+                """).output());
+
+        assertThat(environment(manifest.workload("quorumgate-balancer"))).containsEntry("BALANCER_PLAINTEXT", ":9080");
+        assertThat(manifest.objectsOfKind("Service").toString()).contains("{\"name\":\"plaintext\",\"port\":80,");
+        assertThat(environment(manifest.workload("quorumgate")))
+                .containsEntry("QUORUMGATE_CLUSTER_TLS_ALLOWED_NAMES", "*.quorumgate-nodes,alice");
+        assertThat(manifest.objectsOfKind("Secret").toString())
+                .contains("\"password\":\"new\"")
+                .containsPattern("batch\\W+\\[\\W+sha256[^,]+,\\W+sha256");
+    }
+
+    @Test
     void customLabelsOverrideStandardLabels() throws Exception {
         String rendered = Chart.template("""
                 serviceLabels: &own {app.kubernetes.io/version: own}

@@ -98,6 +98,36 @@ class SystemdServiceTest {
         scenario.stopAndVerify();
     }
 
+    @Test
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void deploysRulesFromGit(TestRun run) throws Exception {
+        Machines machines = Machines.create(run);
+        DocumentedCluster cluster = DocumentedCluster.start(machines);
+        machines.runChecked(
+                OPERATOR, "git config --global user.name alice && git config --global user.email alice@example.org");
+        Procedure git = new Procedure(machines, DocumentedCluster.CLUSTERING, "Keep the rules in Git");
+        cluster.runAll(OPERATOR, git.takeCommands(2));
+        List<String> deployment = git.takeCommands(2);
+        cluster.runAll(OPERATOR, deployment);
+        String addFlag = git.takeCommand();
+        git.assertAllCommandsRun();
+        for (String host : DocumentedCluster.HOSTS) {
+            machines.runChecked(host, addFlag);
+            cluster.restart(host);
+        }
+
+        machines.runChecked(
+                OPERATOR,
+                "echo \"rules: [{match: '{}', max_groups: 0}]\" > rules/team.yml && git add rules && git commit -m Limit");
+        cluster.runAll(OPERATOR, deployment);
+
+        Await.until(
+                "the new file applies",
+                () -> machines.runChecked(OPERATOR, "quorumgate rules get").contains("team.yml"));
+        assertThat(machines.pushClient("host2").push("/job/etl", "m 1\n").text())
+                .contains("team.yml:1");
+    }
+
     private static void addSecondBalancer(Machines machines, DocumentedCluster cluster) throws Exception {
         machines.boot(SECOND_BALANCER);
         machines.runChecked(BALANCER, "scp haproxy.cfg ca.crt tls.* balancer2:");

@@ -63,6 +63,7 @@ class ConcurrentReadsTest {
             "/group.txt?" + HOST,
             "/refused",
             "/trash",
+            "/credentials",
             "/rules",
             "/login",
             "/docs",

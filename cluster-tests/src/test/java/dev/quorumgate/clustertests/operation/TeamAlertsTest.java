@@ -13,6 +13,7 @@ import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.clustertests.features.SampleJobs;
 import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.Build;
+import dev.quorumgate.clustertests.harness.Certificates;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -21,6 +22,7 @@ import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.programs.Prometheus;
 import dev.quorumgate.clustertests.harness.shipped.AlertRules;
+import dev.quorumgate.clustertests.harness.shipped.Balancers;
 import dev.quorumgate.clustertests.harness.shipped.Guide;
 import dev.quorumgate.clustertests.harness.shipped.Wrapper;
 import java.io.IOException;
@@ -79,6 +81,7 @@ class TeamAlertsTest {
     private final List<String> slackMessages = new CopyOnWriteArrayList<>();
 
     private final AtomicInteger heartbeats = new AtomicInteger();
+    private volatile String password = "secret";
 
     @Test
     void routesJobAlertsToOwningTeam(TestRun run) throws Exception {
@@ -142,7 +145,11 @@ class TeamAlertsTest {
         for (String team : TEAMS) {
             Files.writeString(rules.resolve(team + ".yml"), declareJobs(team));
         }
-        String access = "access: [{user: (anonymous), match: '{}', may: push}, {user: (anonymous), may: scrape}]";
+        String access =
+                "access: [{user: (anonymous), match: '{}', may: push}, {user: (anonymous), may: scrape}]\nscopes:\n"
+                        + TEAMS.stream()
+                                .map("  %1$s.yml: '{job=~\"%1$s-.*\"}'\n"::formatted)
+                                .collect(Collectors.joining());
         Files.writeString(rules.resolve("00-platform.yml"), access);
         Path web = Files.writeString(run.directory("web").resolve("web.yml"), "{}");
         TestCluster cluster = run.cluster()
@@ -169,7 +176,22 @@ class TeamAlertsTest {
 
         AtomicBoolean isDone = new AtomicBoolean();
         run.addCleanup(() -> isDone.set(true));
-        FutureTask<Void> pushes = new FutureTask<>(() -> pushUntil(isDone, cluster.allNodes()));
+        String plaintext = "127.0.0.1:" + FreePorts.allocate();
+        Balancers.startHaProxy(
+                run,
+                "haproxy",
+                cluster.allNodes().stream().map(node -> node.address().http()).toList(),
+                "",
+                List.of(
+                        "BALANCER_PLAINTEXT=" + plaintext,
+                        "BALANCER_CERTIFICATE="
+                                + Certificates.create(run.directory("balancer"), "tls")
+                                        .certificate("tls")));
+        Gateway legacy = new Gateway(URI.create("http://" + plaintext));
+        Await.until(
+                "the plaintext port accepts pushes",
+                () -> legacy.push("/job/mail-1", "m 1\n").status() == 200);
+        FutureTask<Void> pushes = new FutureTask<>(() -> pushUntil(isDone, cluster.allNodes(), legacy));
         new Thread(pushes).start();
         Files.writeString(web, "basic_auth_users: {payments: " + HASH_OF_SECRET + "}");
         Await.untilAsserted(
@@ -178,7 +200,7 @@ class TeamAlertsTest {
                         .hasSize(3));
         Files.writeString(
                 rules.resolve("payments.yml"),
-                declareJobs("payments") + "access: [{user: payments, match: '{job=~\"payments-.*\"}', may: push}]");
+                declareJobs("payments") + "access: [{user: payments, may: [push, read]}]");
         Files.writeString(rules.resolve("00-platform.yml"), access.replace("{}", "{job!~\"payments-.*\"}"));
         Await.until(
                 "the team needs its password",
@@ -189,6 +211,7 @@ class TeamAlertsTest {
                 () -> assertThat(prometheus.query(
                                 "max by (pushed_job) (quorumgate_anonymous_push_time_seconds) > " + (closedAt + 5)))
                         .hasSize(TEAMS.size() - 1));
+        rotatePassword(cluster, web, prometheus);
         isDone.set(true);
         pushes.get();
 
@@ -196,6 +219,45 @@ class TeamAlertsTest {
         cluster.leader().log().awaitMessage("alarm=" + Alarm.Kind.BAD_CONFIG);
         assertThat(gateway.get("/rules?q=payments.yml").text()).contains("differs from these rules", "payments-0");
         pushAsTeam(gateway, "payments");
+        Files.writeString(rules.resolve("payments.yml"), "rules: [{match: '{}', grace: soon}]");
+        Await.untilAsserted("only the team sees the cause of its error", () -> {
+            assertThat(curl(gateway.url().replace("//", "//payments:rotated@") + "/rules"))
+                    .contains("payments.yml:1:30: grace: expected a duration");
+            assertThat(gateway.get("/rules").text())
+                    .contains("payments.yml blocks all changes")
+                    .doesNotContain("soon");
+        });
+    }
+
+    /** Follows the three steps of the guide, while the team keeps pushing. */
+    private void rotatePassword(TestCluster cluster, Path web, Prometheus prometheus) throws Exception {
+        String hash = Shell.runChecked(List.of("htpasswd", "-nbBC", "4", "", "rotated"))
+                .strip()
+                .substring(1);
+        Files.writeString(web, "basic_auth_users: {payments: [" + hash + ", " + HASH_OF_SECRET + "]}");
+        String lastUse = "quorumgate_old_password_time_seconds{user='payments', pushed_job='payments-1'}";
+        Await.untilAsserted(
+                "all nodes know both passwords",
+                () -> assertThat(prometheus.query(lastUse)).hasSize(3));
+        assertThat(curl(cluster.leader().gateway().url().replace("//", "//payments:rotated@") + "/credentials"))
+                .contains("payments-1", "an old password");
+
+        password = "rotated";
+        Await.until(
+                "the old password is unused",
+                () -> prometheus.query(lastUse + " > time() - 5").isEmpty());
+
+        Files.writeString(web, "basic_auth_users: {payments: " + hash + "}");
+        for (ClusterNode node : cluster.allNodes()) {
+            Await.until(
+                    "the old password is rejected",
+                    () -> !Shell.run(List.of(
+                                    "curl",
+                                    "-fs",
+                                    "-upayments:secret",
+                                    node.gateway().url() + "/rules"))
+                            .succeeded());
+        }
     }
 
     @ParameterizedTest
@@ -262,23 +324,24 @@ class TeamAlertsTest {
         if (team.equals("search")) {
             text.append("  - {match: '{job=~\"search-(index|crawl)\"}', expected_every: 1s, grace: 1s}\n");
         }
-        return text + "  - {match: '{job=~\"%1$s-.*\"}', labels: {team: %1$s}}\n".formatted(team);
+        return text + "  - {match: '{}', labels: {team: %s}}\n".formatted(team);
     }
 
-    private static Void pushUntil(AtomicBoolean isDone, List<ClusterNode> nodes) throws Exception {
+    private Void pushUntil(AtomicBoolean isDone, List<ClusterNode> nodes, Gateway legacy) throws Exception {
         for (int i = 0; !isDone.get(); i++) {
             pushAsTeam(nodes.get(i % nodes.size()).gateway(), TEAMS.get(i % TEAMS.size()));
+            pushAsTeam(legacy, "mail");
         }
         return null;
     }
 
     /** Only one team has a password, and its client sends it only after a challenge. */
-    private static void pushAsTeam(Gateway gateway, String team) throws Exception {
+    private void pushAsTeam(Gateway gateway, String team) throws Exception {
         Shell.runChecked(List.of(
                 "sh",
                 "-c",
                 "echo 'm 1' | curl -fsS --data-binary @- "
-                        + (team.equals("payments") ? "--anyauth -u payments:secret " : "") + gateway.url()
+                        + (team.equals("payments") ? "--anyauth -u payments:" + password + " " : "") + gateway.url()
                         + "/metrics/job/" + team + "-1"));
     }
 

@@ -151,7 +151,7 @@ public class TlsClusterTest {
                 operatorCli(cluster, untrusted, "olga").run("status", LONG_TIMEOUT), "is not signed by a CA in");
         assertThat(plaintextCli.run("status").exitCode()).isIn(UNREACHABLE, AUTHENTICATION);
         awaitLogMessageOnAnyNode(cluster, "it does not speak TLS");
-        awaitLogMessageOnAnyNode(cluster, "the certificate of CN=olga, issued by CN=test authority");
+        awaitLogMessageOnAnyNode(cluster, "the certificate of CN=olga, issued by CN=Quorumgate authority");
         awaitLogMessageOnAnyNode(cluster, "the certificate of CN=expired expired on ");
         awaitLogMessageOnAnyNode(cluster, "this port needs a client certificate");
         assertThat(plaintextCli.run("status", "--tls-cert-file=x").exitCode()).isEqualTo(USAGE);
@@ -224,7 +224,7 @@ public class TlsClusterTest {
         changed.log().awaitMessage("does not accept this node's certificate");
         for (ClusterNode other : cluster.nodesExcept(changed)) {
             other.log().awaitMessage("admin port: rejected a connection from 127.0.0.1:");
-            other.log().awaitMessage("the certificate of CN=n2, issued by CN=test authority");
+            other.log().awaitMessage("the certificate of CN=n2, issued by CN=Quorumgate authority");
         }
         ClusterNode leader = TestCluster.leaderAmong(cluster.nodesExcept(changed));
         assertThat(leader.gateway().push("/job/tls", "m 1\n").status()).isEqualTo(200);

@@ -14,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
@@ -401,6 +403,7 @@ class BrowserTest {
                     "/group?job=etl-orders&instance=batch-01",
                     "/refused",
                     "/trash",
+                    "/credentials",
                     "/cluster",
                     "/status",
                     "/docs")) {
@@ -421,5 +424,34 @@ class BrowserTest {
 
     private static String urlEncode(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8);
+    }
+
+    @Tag("long")
+    @Test
+    void searchLeavesLinkedRuleAndRestoreReportsOnlyListedGroups(TestRun run) throws Exception {
+        TestCluster cluster = run.cluster().nodes(1).start();
+        Gateway gateway = cluster.leader().gateway();
+        cluster.cli()
+                .applyRules(IntStream.range(0, 120)
+                        .mapToObj("  - {match: 'job=\"etl-%d\"', grace: 1h}\n"::formatted)
+                        .collect(Collectors.joining("", "rules:\n", "")));
+        for (String job : List.of("again", "a", "b")) {
+            gateway.push("/job/" + job, "m 1\n");
+            gateway.delete("/job/" + job);
+        }
+        gateway.push("/job/again", "m 2\n");
+        Browser browser = Browser.open(run);
+
+        browser.navigateTo(gateway.url() + "/rules?rule=120#rule-120");
+        browser.awaitScriptReady();
+        browser.replaceText("#q", "grace");
+        browser.awaitCount("#rule-1", 1);
+
+        browser.navigateTo(gateway.url() + "/trash");
+        browser.awaitScriptReady();
+        browser.click("[data-restore-all]");
+        browser.click("dialog .sure");
+        browser.awaitText("#toast", "2 groups restored");
+        assertThat(browser.text("#toast")).doesNotContain("newer push");
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorumgate.admin.service;
 
 import dev.quorumgate.gateway.rules.Omission;
+import dev.quorumgate.gateway.rules.RulesError;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -11,9 +12,18 @@ import java.util.stream.Collectors;
 public final class OmissionException extends Exception {
     private static final long serialVersionUID = 1L;
 
+    private final transient List<Omission> omissions;
+
     public OmissionException(List<Omission> omissions) {
         super(omissions.stream()
                 .map(omission -> "\n  " + omission.describe())
                 .collect(Collectors.joining("", "the new rules omit a protection of the stored rules", "")));
+        this.omissions = omissions;
+    }
+
+    public List<RulesError> toErrors() {
+        return omissions.stream()
+                .map(omission -> new RulesError(omission.file(), omission.describe()))
+                .toList();
     }
 }

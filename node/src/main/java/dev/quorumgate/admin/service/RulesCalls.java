@@ -21,6 +21,7 @@ import dev.quorumgate.gateway.rules.RuleWarnings;
 import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.gateway.rules.RulesPreview;
 import dev.quorumgate.gateway.rules.RulesTooLargeException;
+import dev.quorumgate.gateway.rules.Takeover;
 import dev.quorumgate.gateway.rules.UnmonitoredJobs;
 import dev.quorumgate.gateway.schedule.CronSchedule;
 import dev.quorumgate.gateway.schedule.Schedule;
@@ -28,7 +29,9 @@ import dev.quorumgate.proto.admin.ApplyRulesReply;
 import dev.quorumgate.proto.admin.ApplyRulesRequest;
 import dev.quorumgate.proto.admin.GetRulesReply;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.ScheduleSpec;
@@ -56,6 +59,7 @@ import java.util.stream.Stream;
  *
  * <p>{@code ApplyRules} rejects a lockout only if the request sets {@code refuse_lockout}, which a client omits once the
  * operator has confirmed. It rejects an {@link Omission} unless the request confirms it, which a rules file cannot.
+ * A {@link Takeover} needs the same confirmation, but not from a rules file, whose review is {@code rules diff}.
  */
 final class RulesCalls {
     /** Short, so that a dead member does not delay reading the rules. A change polls again. */
@@ -102,7 +106,7 @@ final class RulesCalls {
         try {
             Client client = OperatorIdentity.currentClient();
             Rules rules = parse(request.getText());
-            return addNextRuns(rules, apply(rules, request, expectedVersion, client, deadline))
+            return addNextRuns(rules, apply(rules, request, /* isFromFile= */ false, expectedVersion, client, deadline))
                     .build();
         } catch (RulesTooLargeException e) {
             throw new UnsafeOperationException(
@@ -115,10 +119,28 @@ final class RulesCalls {
                     .addAllMistakes(String.valueOf(e.getMessage()).lines().toList())
                     .build();
         } catch (OmissionException e) {
+            throw unconfirmedError(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static UnsafeOperationException unconfirmedError(String reason) {
+        return new UnsafeOperationException(
+                "nothing was changed, because " + reason,
+                Optional.empty(),
+                "correct the file, or confirm these effects with --yes",
+                false);
+    }
+
+    /** A member of 0.7.0 would stop at the permission {@code read}, and forget the scopes. */
+    private static void requireUpgradedMembers(Rules rules, StateView view) throws UnsafeOperationException {
+        if (view.logFormat() < LogFormat.FAIR_SHARES
+                && (!rules.lines().scopes().isEmpty()
+                        || rules.access().stream()
+                                .anyMatch(grant -> grant.permissions().contains(Permission.READ)))) {
             throw new UnsafeOperationException(
-                    "nothing was changed, because " + e.getMessage(),
+                    "nothing was changed, because scopes and the permission read need version 0.8.0 or later on all members",
                     Optional.empty(),
-                    "correct the file, or confirm these effects with --yes",
+                    "'quorumgate status' shows their versions",
                     false);
         }
     }
@@ -145,12 +167,23 @@ final class RulesCalls {
     /** Applies the content of {@code --rules.file}, and returns the warnings. */
     List<String> applyFile(Rules rules, long version, Client client, CallDeadline deadline) throws Exception {
         RulesTooLargeException.throwIfExceeded(RulesSizeEstimator.estimateBytes(rules), admin.rulesBudget());
-        return apply(rules, ApplyRulesRequest.getDefaultInstance(), OptionalLong.of(version), client, deadline)
+        return apply(
+                        rules,
+                        ApplyRulesRequest.getDefaultInstance(),
+                        /* isFromFile= */ true,
+                        OptionalLong.of(version),
+                        client,
+                        deadline)
                 .getWarningsList();
     }
 
     private ApplyRulesReply.Builder apply(
-            Rules rules, ApplyRulesRequest request, OptionalLong expectedVersion, Client client, CallDeadline deadline)
+            Rules rules,
+            ApplyRulesRequest request,
+            boolean isFromFile,
+            OptionalLong expectedVersion,
+            Client client,
+            CallDeadline deadline)
             throws Exception {
         ApplyRulesReply.Builder reply = ApplyRulesReply.newBuilder();
         StateView view = deadline.await(reader.readLinearizable());
@@ -159,11 +192,27 @@ final class RulesCalls {
             throw versionConflictError(expectedVersion.orElseThrow());
         }
         Set<Rule> oldRules = new HashSet<>(view.rules().document().list());
-        addPreview(RulesPreview.of(view, rules, Instant.now()), oldRules, rules.lines(), reply);
+        RulesPreview preview = RulesPreview.of(view, rules, Instant.now());
+        addPreview(preview, oldRules, rules.lines(), reply);
+        List<String> takeovers = RuleWarnings.abbreviate(preview.takeovers().entrySet().stream()
+                .map(each -> each.getKey().describe(each.getValue()))
+                .toList());
+        reply.addAllWarnings(takeovers)
+                .addAllTakeovers(preview.takeovers().keySet().stream()
+                        .map(Takeover::file)
+                        .distinct()
+                        .toList());
         List<Omission> omissions = Omission.findAll(view, rules);
         omissions.forEach(omission -> reply.addOmissions(omission.subject())
                 .addWarnings(request.getConfirmOmissions() ? omission.describeEffect() : omission.describe()));
         addWarningsAndLockout(view.rules().document(), rules, deadline, reply);
+        if (view.rules().document().admitsAnonymousClients()) {
+            RuleWarnings.findLockedOutJobs(
+                            view.rules().document(),
+                            rules,
+                            admin.collectOutdatedLogins().join().outdatedLogins())
+                    .ifPresent(reply::addWarnings);
+        }
         // The review of a change is about that change. The unchanged document gets the warnings of all rules.
         boolean isSameText = rules.text().equals(view.rules().document().text());
         IntPredicate isReviewed =
@@ -174,12 +223,19 @@ final class RulesCalls {
                 .addAllWarnings(GroupingHints.findWarnings(JobEvaluator.forPreview(view, rules, Instant.now())));
         boolean isRejected = request.getRefuseLockout() && reply.getNeedsConfirmation();
         // The response to a lockout also lists the omissions, so that the operator sees all that --yes confirms.
-        if (!omissions.isEmpty() && !request.getDryRun() && !request.getConfirmOmissions() && !isRejected) {
-            throw new OmissionException(omissions);
+        if (!request.getDryRun() && !request.getConfirmOmissions() && !isRejected) {
+            if (!omissions.isEmpty()) {
+                throw new OmissionException(omissions);
+            }
+            if (!takeovers.isEmpty() && !isFromFile) {
+                throw unconfirmedError(
+                        "a file changes groups for which another file has rules\n  " + String.join("\n  ", takeovers));
+            }
         }
         boolean isChange =
                 !rules.equals(view.rules().document()) || view.backlog().rules().isPresent();
         if (!request.getDryRun() && !isRejected && isChange) {
+            requireUpgradedMembers(rules, view);
             if (deadline.isExpired()) {
                 // DEADLINE_EXCEEDED would mean that the effect is unknown.
                 throw Status.ABORTED
@@ -193,7 +249,7 @@ final class RulesCalls {
                 if (expectedVersion.isPresent()) {
                     throw versionConflictError(version);
                 }
-                return apply(rules, request, expectedVersion, client, deadline);
+                return apply(rules, request, isFromFile, expectedVersion, client, deadline);
             }
         }
         return reply.setPreviousText(view.rules().document().text());
@@ -226,10 +282,7 @@ final class RulesCalls {
             RulesPreview.RuleUsage match = preview.rules().get(i);
             ApplyRulesReply.Match.Builder rule = reply.addRulesBuilder()
                     .setUnchanged(oldRules.contains(match.rule()))
-                    .setSource(lines.ofRule(i)
-                            .filter(SourceLines.Line::hasFile)
-                            .map(String::valueOf)
-                            .orElse(""))
+                    .setSource(lines.locateRule(i))
                     .setSelector(match.rule().selector().toString())
                     .setGroups(match.groups())
                     .setSeries(match.series());

@@ -1,5 +1,7 @@
 package dev.quorumgate.app.wiring;
 
+import com.google.common.collect.Maps;
+import com.google.common.hash.Hashing;
 import com.sun.management.UnixOperatingSystemMXBean;
 import dev.quorumgate.admin.service.HostDiagnostics;
 import dev.quorumgate.admin.service.JavaRuntime;
@@ -12,17 +14,20 @@ import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.rules.AuthenticationConfig;
 import dev.quorumgate.http.webconfig.ClientAuth;
+import dev.quorumgate.http.webconfig.Secret;
 import dev.quorumgate.http.webconfig.TlsMaterial;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,7 +76,7 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
     private Optional<String> unsecuredAdminPortWarning() {
         WebConfig web = webConfig.state().config();
         ListenAddress address = config.cluster().adminListenAddress();
-        boolean hasUsers = !web.passwords().isEmpty() || web.verifiesClients();
+        boolean hasUsers = web.requiresLogin() || web.verifiesClients();
         if (!hasUsers || address.isLoopback() || config.cluster().tls().isPresent()) {
             return Optional.empty();
         }
@@ -84,12 +89,21 @@ public final class HostDiagnosticsCollector implements Supplier<HostDiagnostics>
         ClientAuth clientAuth = web.tls().map(tls -> tls.clientAuth()).orElse(ClientAuth.NONE);
         return new AuthenticationConfig(
                 List.copyOf(web.passwords().keySet()),
+                Maps.transformValues(web.passwords(), HostDiagnosticsCollector::digest),
+                !web.authProxies().isEmpty(),
                 clientAuth.requestsCertificate(),
                 web.verifiesClients(),
                 clientAuth.requestsCertificate() && !clientAuth.requiresCertificate(),
                 clientAuth.requestsCertificate()
                         && web.tls().orElseThrow().clientAllowedNames().isEmpty(),
                 web.isLocked());
+    }
+
+    /** Returns a digest that is too short to identify a password. */
+    private static int digest(List<Secret> hashes) {
+        return Hashing.sha256()
+                .hashString(hashes.stream().map(Secret::text).collect(Collectors.joining()), StandardCharsets.UTF_8)
+                .asInt();
     }
 
     private static String fileSystemType(Path storage) {

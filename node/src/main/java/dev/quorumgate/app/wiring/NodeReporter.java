@@ -8,9 +8,13 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.model.StopPermission;
+import dev.quorumgate.cluster.peer.ReportSource;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.reports.MemberStatus;
+import dev.quorumgate.common.text.Utf16;
+import dev.quorumgate.gateway.rules.RulesError;
 import dev.quorumgate.gateway.rules.RulesFile;
+import dev.quorumgate.gateway.telemetry.OutdatedLogins;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.proto.admin.MemberAddress;
@@ -29,12 +33,16 @@ import java.util.function.Supplier;
 
 /** Builds this node's status report, for other members and for operators. Thread-safe. */
 public final class NodeReporter {
+    private static final int RULES_ERROR_LENGTH_MAX = 1000;
+
     private final Supplier<Member> self;
     private final String version;
     private final RaftNode node;
     private final Readiness readiness;
     private final NodeAlarms alarms;
     private final RefusalLog refusals;
+    private final OutdatedLogins logins;
+    private final Supplier<List<RulesError>> rulesErrors;
     private final Supplier<String> webUrl;
     private final Optional<RulesFile> rulesFile;
     private final BooleanSupplier hasStarted;
@@ -48,8 +56,10 @@ public final class NodeReporter {
             Readiness readiness,
             NodeAlarms alarms,
             RefusalLog refusals,
+            OutdatedLogins logins,
             Supplier<String> webUrl,
             Optional<RulesFile> rulesFile,
+            Supplier<List<RulesError>> rulesErrors,
             BooleanSupplier hasStarted,
             Clock clock,
             Instant startedAt) {
@@ -59,6 +69,8 @@ public final class NodeReporter {
         this.readiness = readiness;
         this.alarms = alarms;
         this.refusals = refusals;
+        this.logins = logins;
+        this.rulesErrors = rulesErrors;
         this.webUrl = webUrl;
         this.rulesFile = rulesFile;
         this.hasStarted = hasStarted;
@@ -74,8 +86,12 @@ public final class NodeReporter {
         return readiness.stopPermission();
     }
 
-    NodeReport buildReportWithRefusals() {
-        return buildReport().withRefusedPushes(refusals.entries());
+    NodeReport buildReportWith(ReportSource.Attachment attachment) {
+        return switch (attachment) {
+            case NONE -> buildReport();
+            case REFUSED_PUSHES -> buildReport().withRefusedPushes(refusals.entries());
+            case OUTDATED_LOGINS -> buildReport().withOutdatedLogins(logins.entries());
+        };
     }
 
     NodeReport buildReport() {
@@ -143,6 +159,11 @@ public final class NodeReporter {
                 .setPushesRefusedBecause(alarms.pushRefusalReason().orElse(""));
         rulesFile.ifPresent(file -> report.setRulesFile(file.path().toString())
                 .setRulesFileHash(file.content().map(RulesFile.Content::hash).orElse("")));
+        rulesErrors
+                .get()
+                .forEach(error -> report.addRulesErrorsBuilder()
+                        .setFile(error.file())
+                        .setText(Utf16.truncate(error.text(), RULES_ERROR_LENGTH_MAX)));
         node.overdueIndex().ifPresent(report::setOverdueIndex);
         node.barrierView()
                 .ifPresent(barrierView -> report.setMarkedIndex(

@@ -42,23 +42,22 @@ public final class NodeTls implements Closeable {
             return Optional.empty();
         }
         NodeConfig.TlsFiles files = flags.tls().get();
-        ReloadingTls members =
-                loadCertificates("--cluster.tls-cert-file", files, flags.self().host());
+        ReloadingTls members = loadCertificates("--cluster.tls-cert-file", files, flags);
         NodeConfig.TlsFiles adminFiles = flags.adminTls().orElse(files);
-        ReloadingTls operators = adminFiles.equals(files)
-                ? members
-                : loadCertificates(
-                        "--admin.tls-cert-file", adminFiles, flags.self().host());
+        ReloadingTls operators =
+                adminFiles.equals(files) ? members : loadCertificates("--admin.tls-cert-file", adminFiles, flags);
         NodeTls tls = new NodeTls(members, operators);
         tls.reloaders.forEach(ReloadingTls::startWatching);
         return Optional.of(tls);
     }
 
-    private static ReloadingTls loadCertificates(String flag, NodeConfig.TlsFiles files, String host)
+    private static ReloadingTls loadCertificates(String flag, NodeConfig.TlsFiles files, NodeConfig.Cluster flags)
             throws IOException {
+        String host = flags.self().host();
         ReloadingTls tls;
         try {
-            tls = ReloadingTls.open(new PemFiles(files.certificate(), files.key(), files.caCerts()));
+            tls = ReloadingTls.open(
+                    new PemFiles(files.certificate(), files.key(), files.caCerts()), flags.allowedNames());
         } catch (IOException e) {
             throw new IOException(flag + ": " + e.getMessage(), e);
         }

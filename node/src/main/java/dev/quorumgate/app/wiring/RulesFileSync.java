@@ -9,11 +9,13 @@ import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.audit.AuditLog;
+import dev.quorumgate.gateway.rules.RulesError;
 import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.gateway.rules.RulesTooLargeException;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +67,7 @@ public final class RulesFileSync {
 
     private record Difference(long sinceNanos, String reason, boolean doFilesGovern) {}
 
-    private record Rejection(String hash, long version, long atNanos) {}
+    private record Rejection(String hash, long version, long atNanos, List<RulesError> errors) {}
 
     /**
      * Access to the cluster.
@@ -129,7 +131,11 @@ public final class RulesFileSync {
                 difference = null; // so that the reason is logged
             }
             recordDifference("applying it has failed: " + e.getMessage(), true);
-            rejection = new Rejection(content.hash(), version, nanoTime.getAsLong());
+            rejection = new Rejection(
+                    content.hash(),
+                    version,
+                    nanoTime.getAsLong(),
+                    e instanceof OmissionException omitted ? omitted.toErrors() : List.of());
         }
     }
 
@@ -181,6 +187,12 @@ public final class RulesFileSync {
                 .or(() -> file.detachedFile()
                         .map(path -> "--rules.file: '" + path + "' is mounted as a single file, and its source has been"
                                 + " replaced. Mount its directory, without subPath" + Alarm.RESTART_REMEDY));
+    }
+
+    /** Returns why this node's file is invalid, or was rejected. */
+    public List<RulesError> findErrors() {
+        Rejection last = rejection;
+        return last == null ? file.errors() : last.errors;
     }
 
     private static boolean isStored(RulesFile.Content content, StateView view) {

@@ -46,6 +46,9 @@ public interface ClusterAdmin {
      */
     CompletableFuture<ClusterView> collectReports();
 
+    /** Like {@link #collectReports}, but with the {@linkplain OutdatedLogin outdated logins} instead. */
+    CompletableFuture<ClusterView> collectOutdatedLogins();
+
     /** Returns the leader once a quorum has confirmed its leadership. Fails with {@link NoQuorumException}. */
     CompletableFuture<Member> findConfirmedLeader(Duration timeout);
 

@@ -241,6 +241,13 @@ public record NodeReport(dev.quorumgate.proto.admin.NodeReport message) {
                 .build());
     }
 
+    public NodeReport withOutdatedLogins(List<OutdatedLogin> logins) {
+        return new NodeReport(message.toBuilder()
+                .addAllOutdatedLogins(
+                        logins.stream().map(OutdatedLogin::toProto).toList())
+                .build());
+    }
+
     private static Optional<String> optionalIfNotEmpty(String value) {
         return Optional.of(value).filter(each -> !each.isEmpty());
     }

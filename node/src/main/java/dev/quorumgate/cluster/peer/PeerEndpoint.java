@@ -182,6 +182,13 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
         }
     }
 
+    private static ReportSource.Attachment attachmentOf(ReportRequest request) {
+        if (request.getWithOutdatedLogins()) {
+            return ReportSource.Attachment.OUTDATED_LOGINS;
+        }
+        return request.getWithRefusedPushes() ? ReportSource.Attachment.REFUSED_PUSHES : ReportSource.Attachment.NONE;
+    }
+
     @Override
     public void report(ReportRequest request, StreamObserver<dev.quorumgate.proto.admin.NodeReport> observer) {
         if (validateRecipient(request.getClusterId(), request.getPeerId(), observer)) {
@@ -197,8 +204,7 @@ public final class PeerEndpoint extends PeerServiceGrpc.PeerServiceImplBase impl
                         .ifPresent(member -> notifications.onMemberExiting(member, request.getExitReason()));
             }
             Futures.whenDone(
-                    reports.reportWhenApplied(
-                            request.getAppliedIndex(), request.getWithRefusedPushes(), remainingTimeout()),
+                    reports.reportWhenApplied(request.getAppliedIndex(), attachmentOf(request), remainingTimeout()),
                     (report, failure) -> respond(observer, report == null ? null : report.message(), failure));
         }
     }

@@ -27,7 +27,7 @@ public record MutualTls(X509ExtendedKeyManager keyManager, PeerTrustManager trus
             keyManager =
                     PemFiles.readCredentials(files.certificate(), files.key()).newKeyManager();
         }
-        PeerTrustManager.CaFile file = PeerTrustManager.CaFile.read(caCerts);
+        PeerTrustManager.CaFile file = PeerTrustManager.CaFile.read(caCerts, AllowedNames.ANY);
         return new MutualTls(keyManager, PeerTrustManager.fromCaFile(() -> file));
     }
 

@@ -30,16 +30,16 @@ public final class PeerTrustManager extends TrustManagerAdapter {
     private final boolean acceptsOperators;
 
     /** A CA file, with a trust manager for the CAs that it contained when it was read. */
-    record CaFile(Path path, X509ExtendedTrustManager manager) {
+    record CaFile(Path path, X509ExtendedTrustManager manager, AllowedNames names) {
         /**
          * Loads the CAs from a PEM file.
          *
          * @throws IOException if the file cannot be read, or contains no certificate
          */
-        static CaFile read(Path path) throws IOException {
+        static CaFile read(Path path, AllowedNames names) throws IOException {
             List<X509Certificate> caCerts = PemFiles.readCertificates(path);
             try {
-                return new CaFile(path, CaCertificates.newTrustManager(caCerts));
+                return new CaFile(path, CaCertificates.newTrustManager(caCerts), names);
             } catch (GeneralSecurityException e) {
                 throw new IOException("file '" + path + "' is unusable: " + e.getMessage(), e);
             }
@@ -102,11 +102,13 @@ public final class PeerTrustManager extends TrustManagerAdapter {
                     file.manager().checkServerTrusted(chain, "UNKNOWN");
                 }
                 chain[0].checkValidity(); // the JDK skips this check for a certificate that is itself a trusted CA
-                return;
             } catch (CertificateException e) {
                 rejections.add(
                         new CertificateException(CertificateErrors.describeRejection(chain, e, host, file.path()), e));
+                continue;
             }
+            file.names().check(chain[0]);
+            return;
         }
         throw rejections.get(0);
     }

@@ -28,6 +28,7 @@ public final class ReloadingTls implements Closeable {
     private static final Duration VALIDITY_WAIT_MAX = Duration.ofMinutes(1);
 
     private final PemFiles files;
+    private final AllowedNames names;
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
     private final MutualTls mutualTls = new MutualTls(keys, PeerTrustManager.fromCaFile(() -> this.caCerts));
     private final FileWatcher watcher = new FileWatcher(this::reload);
@@ -38,7 +39,8 @@ public final class ReloadingTls implements Closeable {
     private volatile Optional<String> reloadError = Optional.empty();
     private volatile Optional<String> advertisedHost = Optional.empty();
 
-    private ReloadingTls(PemFiles files) throws IOException {
+    private ReloadingTls(PemFiles files, AllowedNames names) throws IOException {
+        this.names = names;
         this.files = files;
         loadFiles();
     }
@@ -49,9 +51,9 @@ public final class ReloadingTls implements Closeable {
      * @throws IOException if a file is missing or corrupt, the key does not match the certificate, or nodes with the
      *     same CAs would reject the certificate
      */
-    public static ReloadingTls open(PemFiles files) throws IOException {
+    public static ReloadingTls open(PemFiles files, AllowedNames names) throws IOException {
         awaitValidity(files);
-        ReloadingTls tls = new ReloadingTls(files);
+        ReloadingTls tls = new ReloadingTls(files, names);
         tls.warnIfExpiring();
         return tls;
     }
@@ -138,7 +140,8 @@ public final class ReloadingTls implements Closeable {
     private void loadFiles() throws IOException {
         watcher.watch(List.of(files.certificate(), files.key(), files.caCerts()));
         Credentials credentials = PemFiles.readCredentials(files.certificate(), files.key());
-        PeerTrustManager.CaFile trusted = PeerTrustManager.CaFile.read(files.caCerts());
+        PeerTrustManager.CaFile trusted = PeerTrustManager.CaFile.read(files.caCerts(), names);
+        names.requireSetUnlessOwn(trusted.manager().getAcceptedIssuers(), files.caCerts());
         X509Certificate[] chain = credentials.chain().toArray(X509Certificate[]::new);
         Supplier<CertificateChain> newChain = () -> CertificateChain.of(
                 credentials.chain(), List.of(trusted.manager().getAcceptedIssuers()));

@@ -185,6 +185,26 @@ public final class YamlMapping {
                 .toList();
     }
 
+    /** Reads all entries of this mapping as one or several scalars. No error quotes a key that may be a secret. */
+    public Map<String, List<Scalar>> readScalarListMap() {
+        Map<String, List<Scalar>> lists = new LinkedHashMap<>();
+        knownKeys.addAll(entries.keySet());
+        entries.forEach((key, entry) -> lists.put(
+                key,
+                (entry.value() instanceof SequenceNode list && !list.getValue().isEmpty()
+                                ? list.getValue()
+                                : List.of(entry.value()))
+                        .stream()
+                                .flatMap(
+                                        node -> toScalar(
+                                                key,
+                                                () -> "the value of " + YamlValueFormatter.quoteOrRedact(key),
+                                                node)
+                                                .stream())
+                                .toList()));
+        return lists;
+    }
+
     /** Reads all entries of this mapping as scalars, indexed by key. */
     public Map<String, Scalar> readScalarMap() {
         Map<String, Scalar> scalars = new LinkedHashMap<>();

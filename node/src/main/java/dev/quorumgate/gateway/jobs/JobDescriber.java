@@ -54,7 +54,7 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, JobReader
                 .mapToObj(i -> evaluation.open(listed.get(i)))
                 .toList();
         List<CheckRuns> recent = new RecentChecks(evaluation).open(/* hasRunTable= */ !selected.isEmpty());
-        Optional<Job.Expectation> next = evaluation.nextExpectedRun().flatMap(JobDescriber::toExpectation);
+        Optional<Job.Expectation> next = evaluation.nextExpectedRun().flatMap(this::toExpectation);
         List<PastRun> runs = buildJobTimeline(recent, next);
         RunLabelAdvice runLabels =
                 RunLabelAdvice.of(evaluation, selected.isEmpty() ? List.of() : AlertProblems.of(evaluation));
@@ -135,7 +135,7 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, JobReader
                 new StateExplanations(evaluation).explainState(check),
                 canSeeAllGroups() || !check.check().isPlaceholder() ? check.lastRunNanos() : 0,
                 findCheckLastSuccess(check, () -> runs),
-                evaluation.expectedRunOf(check).flatMap(JobDescriber::toExpectation),
+                evaluation.expectedRunOf(check).flatMap(this::toExpectation),
                 check.failure().map(ActiveFailures.Failure::cause),
                 ActiveFailures.detectFlapping(check),
                 check.startedRuns().runningSince(),
@@ -198,7 +198,7 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, JobReader
                         settings.sinceNanos()));
     }
 
-    private static Optional<Job.Expectation> toExpectation(ExpectedRun expected) {
+    private Optional<Job.Expectation> toExpectation(ExpectedRun expected) {
         JobPolicy policy = expected.policy();
         return expected.schedule()
                 .get()
@@ -209,6 +209,7 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, JobReader
                         expected.sinceSeconds(),
                         policy.scheduleOrigin(),
                         policy.scheduleKey().ruleNumber(),
+                        policy.nameScheduleRule(evaluation.snapshot().rules()),
                         policy.graceOrigin(),
                         expected.isExplainedByFailure()));
     }
@@ -301,7 +302,7 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, JobReader
         return new RunTimeline(
                         List.of(check),
                         RunTimeline.pushHistoryOf(check),
-                        expected.flatMap(JobDescriber::toExpectation),
+                        expected.flatMap(this::toExpectation),
                         evaluation.clock().read())
                 .buildForCheck();
     }

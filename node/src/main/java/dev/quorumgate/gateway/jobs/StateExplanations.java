@@ -72,11 +72,10 @@ record StateExplanations(JobEvaluation evaluation) {
         return sentence + ", or until it is retired.";
     }
 
-    private static String describeSchedule(CheckRuns check) {
+    private String describeSchedule(CheckRuns check) {
         return check.policy()
-                .scheduleKey()
-                .ruleNumber()
-                .map(number -> "the schedule of rule " + number)
+                .nameScheduleRule(evaluation.snapshot().rules())
+                .map(rule -> "the schedule of " + rule)
                 .orElse(check.policy().usesLearnedInterval() ? "the learned interval" : "the schedule set by a ping");
     }
 }

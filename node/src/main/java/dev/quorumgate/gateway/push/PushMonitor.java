@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Reports rejected pushes in this node's metrics, log, refused push list and per-job counts, and anonymous pushes in its
- * metrics. Called only by {@link RefusalRecorder}. Thread-safe.
+ * Reports rejected pushes in this node's metrics, log, refused push list and per-job counts, and pushes without a
+ * current password in its metrics. Called only by {@link RefusalRecorder}. Thread-safe.
  */
 public final class PushMonitor {
     private static final Logger logger = LoggerFactory.getLogger(PushMonitor.class);
@@ -48,10 +48,10 @@ public final class PushMonitor {
         refusals.challenges().add(fingerprint, toRefusedPush(client, refusal), this::recordUnauthorized);
     }
 
-    /** Records a permitted push, ping or export if its client has skipped its password. */
-    void recordIfAnonymous(Client client, GroupingKey key) {
-        if (client.userNames().equals(Grant.UNAUTHENTICATED)) {
-            metrics.recordAnonymousPush(key.job());
+    /** Records a permitted push, ping or export if its client has skipped its password, or sent an old one. */
+    void recordIfOutdated(Client client, GroupingKey key) {
+        if (client.hasOldPassword() || client.userNames().equals(Grant.UNAUTHENTICATED)) {
+            metrics.outdatedLogins().recordPush(client.userNames().get(0), key);
         }
     }
 

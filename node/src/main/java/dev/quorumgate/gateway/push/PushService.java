@@ -108,7 +108,7 @@ public final class PushService {
 
     private CompletableFuture<PushResult> recordAndRedact(Client client, PushResult result) {
         if (result instanceof PushResult.Accepted accepted) {
-            accepted.keys().forEach(key -> refusals.recordIfAnonymous(client, key));
+            accepted.keys().forEach(key -> refusals.recordIfOutdated(client, key));
         }
         return refusals.record(client, result).thenCompose(recorded -> redact(client, recorded));
     }
@@ -187,7 +187,7 @@ public final class PushService {
         return appender.append(client, ping.toCommand(output, settings.rules(), client))
                 .thenCompose(outcome -> {
                     Optional<Hint> hint = hintOrThrow(outcome);
-                    refusals.recordIfAnonymous(client, ping.key());
+                    refusals.recordIfOutdated(client, ping.key());
                     return redact(client, List.of(ping.key()), hint);
                 })
                 .thenApply(hint -> new Ping.Stored(ping, hint));
@@ -437,7 +437,7 @@ public final class PushService {
 
     private CompletableFuture<ExportResult> storeResource(Client client, ResourceExport resource) {
         return requirePermission(client, resource.key())
-                .thenRun(() -> refusals.recordIfAnonymous(client, resource.key()))
+                .thenRun(() -> refusals.recordIfOutdated(client, resource.key()))
                 .thenCompose(allowed -> resource.store(command -> appender.append(client, command)))
                 .exceptionally(resource::rejectAllPoints)
                 .thenCompose(result -> refusals.recordResource(client, result));

@@ -94,9 +94,9 @@ final class RefusalRecorder {
         monitor.ifPresent(pushMonitor -> pushMonitor.recordChallenge(client, refusal, fingerprint));
     }
 
-    /** Records a push that will be rejected once clients need a password. */
-    void recordIfAnonymous(Client client, GroupingKey key) {
-        monitor.ifPresent(pushMonitor -> pushMonitor.recordIfAnonymous(client, key));
+    /** Records a push that will be rejected once clients need a current password. */
+    void recordIfOutdated(Client client, GroupingKey key) {
+        monitor.ifPresent(pushMonitor -> pushMonitor.recordIfOutdated(client, key));
     }
 
     void recordLogin(long fingerprint) {

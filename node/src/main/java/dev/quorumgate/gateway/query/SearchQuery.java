@@ -1,11 +1,12 @@
 package dev.quorumgate.gateway.query;
 
+import dev.quorumgate.cluster.model.OutdatedLogin;
 import dev.quorumgate.cluster.model.RefusedPush;
-import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.PromQl;
 import dev.quorumgate.state.select.Selection;
 import dev.quorumgate.state.select.SelectorParser;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
@@ -53,24 +54,8 @@ public record SearchQuery(GroupSelector selector, List<String> words) {
 
     /** Returns the search term that matches a label, such as {@code instance=web-17}. */
     public static String formatTerm(Label label) {
-        return formatLabelName(label.name()) + "="
-                + (UNQUOTED_VALUE.matcher(label.value()).matches() ? label.value() : quote(label.value()));
-    }
-
-    /** Returns a label name, quoted if PromQL and the search syntax require it. */
-    public static String formatLabelName(String name) {
-        return NameRules.LEGACY.isValidLabelName(name) ? name : quote(name);
-    }
-
-    /** Quotes and escapes a string as a PromQL string literal. */
-    public static String quote(String text) {
-        return '"'
-                + text.replace("\\", "\\\\")
-                        .replace("\"", "\\\"")
-                        .replace("\n", "\\n")
-                        .replace("\r", "\\r")
-                        .replace("\0", "\\x00")
-                + '"';
+        return PromQl.formatLabelName(label.name()) + "="
+                + (UNQUOTED_VALUE.matcher(label.value()).matches() ? label.value() : PromQl.quote(label.value()));
     }
 
     public boolean isEmpty() {
@@ -103,6 +88,20 @@ public record SearchQuery(GroupSelector selector, List<String> words) {
                                                 .distinct()
                                                 .count()
                                         > 1));
+    }
+
+    /** Returns the logins that match this search. Words match the job and the user. */
+    public List<OutdatedLogin> filterLogins(List<OutdatedLogin> logins) throws SelectorTooExpensiveException {
+        Selection selection = Selection.forRead(selector);
+        WordMatcher matcher = new WordMatcher(words);
+        List<OutdatedLogin> matches = new ArrayList<>();
+        for (OutdatedLogin login : logins) {
+            if (selection.isSelected(login.key().map(GroupingKey::labels).orElse(List.of()))
+                    && matcher.matches(login.id())) {
+                matches.add(login);
+            }
+        }
+        return matches;
     }
 
     /**

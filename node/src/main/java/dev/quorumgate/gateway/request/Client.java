@@ -24,6 +24,7 @@ import java.util.function.Supplier;
  *     thread limits
  * @param userNames the basic auth user, or the names in a verified certificate. For an anonymous client, {@link
  *     Grant#UNAUTHENTICATED} if the node has passwords, and otherwise empty
+ * @param hasOldPassword true if the password matches one of the user's hashes other than the first
  * @param actor the client's name and address, as shown in the audit log
  * @param idempotencyKey identifies retries of this request
  * @param waitTimes supplies how long the request has waited so far
@@ -33,6 +34,7 @@ import java.util.function.Supplier;
 public record Client(
         boolean isOperator,
         List<String> userNames,
+        boolean hasOldPassword,
         Actor actor,
         RequestLine request,
         Optional<UUID> idempotencyKey,
@@ -59,7 +61,8 @@ public record Client(
     public static Client forOperator(Actor actor, RequestLine request, Optional<UUID> idempotencyKey) {
         // On a small machine, CompletableFuture starts a thread per task if it is given the common pool directly.
         Executor executor = task -> ForkJoinPool.commonPool().execute(task);
-        return new Client(true, List.of(), actor, request, idempotencyKey, () -> WaitTimes.NONE, () -> false, executor);
+        return new Client(
+                true, List.of(), false, actor, request, idempotencyKey, () -> WaitTimes.NONE, () -> false, executor);
     }
 
     /** Hashes an idempotency key, so that keys of any length take the same space. Returns empty for an empty key. */

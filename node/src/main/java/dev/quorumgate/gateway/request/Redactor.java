@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.request;
 
 import com.google.common.base.Splitter;
+import dev.quorumgate.cluster.model.OutdatedLogin;
 import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.common.text.Reason;
 import dev.quorumgate.common.text.ShellQuoting;
@@ -108,6 +109,14 @@ public record Redactor(Permissions permissions) {
                 push.count()));
     }
 
+    /** Returns whether the client may learn of a login. The name of a user is one of a group's details. */
+    public boolean canSee(OutdatedLogin login) {
+        return login.key()
+                .map(key -> permissions.isAllowed(Permission.SCRAPE, key)
+                        && (login.isAnonymous() || permissions.canReadDetails(key)))
+                .orElseGet(() -> canReadAllGroups() && permissions.canReadAllDetails());
+    }
+
     /** A missing label may have any value, so {@code team!="b"} must not match a key that lacks {@code team}. */
     private static boolean matchesPartialKey(GroupSelector selector, GroupingKey key) {
         return selector.matchers().stream().allMatch(matcher -> key.hasLabel(matcher.name())) && selector.matches(key);
@@ -140,7 +149,7 @@ public record Redactor(Permissions permissions) {
     }
 
     private String formatAdvice(String subcommand, Optional<GroupingKey> key) {
-        return "For the details, " + (permissions.canLogIn() ? "log in as a user who may push here, or " : "")
+        return "For the details, " + (permissions.canLogIn() ? "log in as a user who may read or push here, or " : "")
                 + "run: " + formatCommand(subcommand, key)
                 + (permissions.isOpenGateway()
                         ? "\nTo show them to everybody, add this line to the rules: access: [{user: '*', may: admin}]"

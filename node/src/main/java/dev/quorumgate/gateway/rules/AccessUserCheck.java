@@ -70,7 +70,7 @@ public record AccessUserCheck(List<String> users) {
             return Optional.empty();
         }
         List<String> unknownUsers = namedUsers().stream()
-                .filter(user -> !auth.users().contains(user))
+                .filter(user -> !auth.hasAuthProxy() && !auth.users().contains(user))
                 .toList();
         List<String> unlistedUsers =
                 auth.users().stream().filter(user -> !users.contains(user)).toList();

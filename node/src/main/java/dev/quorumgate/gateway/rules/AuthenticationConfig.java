@@ -2,17 +2,21 @@ package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.proto.admin.DiagnoseReply;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * The parts of a node's web configuration that determine how HTTP clients are identified.
  *
  * @param users the basic auth user names, sorted
+ * @param hashDigests a digest of each user's password hashes; empty for a member of 0.7.0
  * @param allowsAnyName true if the node asks for client certificates, but does not restrict their names
  * @param isLocked true while the node rejects all requests, because it cannot apply its changed web configuration
  */
 public record AuthenticationConfig(
         List<String> users,
+        Map<String, Integer> hashDigests,
+        boolean hasAuthProxy,
         boolean asksForCertificates,
         boolean verifiesCertificates,
         boolean isCertificateOptional,
@@ -25,6 +29,8 @@ public record AuthenticationConfig(
     public static AuthenticationConfig fromProto(DiagnoseReply.Logins message) {
         return new AuthenticationConfig(
                 message.getUsersList(),
+                message.getHashDigestsMap(),
+                message.getHasAuthProxy(),
                 message.getAsksForCertificates(),
                 message.getVerifiesCertificates(),
                 message.getCertificateIsOptional(),
@@ -35,6 +41,8 @@ public record AuthenticationConfig(
     public DiagnoseReply.Logins toProto() {
         return DiagnoseReply.Logins.newBuilder()
                 .addAllUsers(users)
+                .putAllHashDigests(hashDigests)
+                .setHasAuthProxy(hasAuthProxy)
                 .setAsksForCertificates(asksForCertificates)
                 .setVerifiesCertificates(verifiesCertificates)
                 .setCertificateIsOptional(isCertificateOptional)
@@ -45,7 +53,7 @@ public record AuthenticationConfig(
 
     /** Returns whether the node checks passwords or client certificates, or rejects all requests. */
     public boolean identifiesClients() {
-        return !users.isEmpty() || asksForCertificates || isLocked;
+        return !users.isEmpty() || hasAuthProxy || asksForCertificates || isLocked;
     }
 
     /** Returns a check of clients that {@code other} makes and this node does not, as a noun phrase. */
@@ -55,6 +63,9 @@ public record AuthenticationConfig(
         }
         if (users.isEmpty() && !other.users.isEmpty()) {
             return Optional.of("basic auth");
+        }
+        if (other.hasAuthProxy && !hasAuthProxy && users.isEmpty()) {
+            return Optional.of("auth_proxy_addresses");
         }
         if (!verifiesCertificates && other.verifiesCertificates) {
             return Optional.of("verifying client certificates");
@@ -80,6 +91,10 @@ public record AuthenticationConfig(
         if (isLocked) {
             return "no admitted clients (its web configuration has an error)";
         }
+        return describeOwnUsers() + (hasAuthProxy ? ", and the users of an authenticating proxy" : "");
+    }
+
+    private String describeOwnUsers() {
         if (!users.isEmpty()) {
             return "basic auth for " + AccessUserCheck.quoteNames(users)
                     + (verifiesCertificates ? " (so the names in client certificates are ignored)" : "");
@@ -87,6 +102,8 @@ public record AuthenticationConfig(
         if (verifiesCertificates) {
             return "the names in client certificates as users";
         }
-        return asksForCertificates ? "no users (client_auth_type does not verify certificates)" : "no users";
+        return asksForCertificates
+                ? "no users (client_auth_type does not verify certificates)"
+                : hasAuthProxy ? "no passwords" : "no users";
     }
 }

@@ -27,10 +27,11 @@ public record GroupRules(List<AppliedRule> appliedRules, Optional<Instant> expir
      * A rule that is in effect for a group, as one client may see it.
      *
      * @param number the rule's position in the document, starting at 1
+     * @param id the rule's file and line, or its number if the document is a single file
      * @param selector the rule's selector, or {@link #SHARED}
      * @param settings the settings that no earlier rule overrides, formatted as {@code key: value}
      */
-    public record AppliedRule(int number, String selector, List<String> settings) {
+    public record AppliedRule(int number, String id, String selector, List<String> settings) {
         /** Replaces the selector of a rule that may also match groups that the client may not scrape. */
         public static final String SHARED = "(shared)";
 
@@ -40,11 +41,14 @@ public record GroupRules(List<AppliedRule> appliedRules, Optional<Instant> expir
                         + "|max_duration|fail_after|aggregate|max_groups|max_series): .*");
 
         /** Describes a rule to a client. A shared rule loses every name, because it could be another team's. */
-        public static AppliedRule of(int number, Rule rule, List<String> settings, Permissions permissions) {
+        public static AppliedRule of(Rules rules, int position, List<String> settings, Permissions permissions) {
+            Rule rule = rules.list().get(position);
+            String id = rules.lines().identifyRule(position);
             return permissions.isAllowedForAll(Permission.SCRAPE, rule.selector())
-                    ? new AppliedRule(number, rule.selector().toString(), settings)
+                    ? new AppliedRule(position + 1, id, rule.selector().toString(), settings)
                     : new AppliedRule(
-                            number,
+                            position + 1,
+                            id,
                             SHARED,
                             settings.stream()
                                     .map(setting ->
@@ -60,7 +64,7 @@ public record GroupRules(List<AppliedRule> appliedRules, Optional<Instant> expir
 
         @Override
         public String toString() {
-            return "rule " + number + " " + selector + ": " + String.join(", ", settings);
+            return "rule " + id + " " + selector + ": " + String.join(", ", settings);
         }
     }
 
@@ -72,7 +76,7 @@ public record GroupRules(List<AppliedRule> appliedRules, Optional<Instant> expir
             Rule rule = rules.list().get(i);
             List<String> settings = RuleKey.describe(rule, resolved::add);
             if (!settings.isEmpty()) {
-                appliedRules.add(AppliedRule.of(i + 1, rule, settings, permissions));
+                appliedRules.add(AppliedRule.of(rules, i, settings, permissions));
             }
         }
         // The leader advances the expiry clock every few seconds, so the last log entry is recent.

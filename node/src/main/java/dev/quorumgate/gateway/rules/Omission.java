@@ -24,15 +24,16 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * A protection of the stored rules that new rules would remove without saying so: the access section, a file, or a
- * setting without which the next push overwrites a stored total. A file that was written for another purpose looks the same.
+ * A protection of the stored rules that new rules would remove without saying so: the access section, a file, a scope, or
+ * a setting without which the next push overwrites a stored total. A file that was written for another purpose looks the same.
  *
+ * @param file the file that had it, or an empty string
  * @param subject what the new rules lack
  * @param consequence what would happen
  * @param placement how to add the line. A rule must come last, or it could override rules that keep totals
  * @param explicitForm the line with which the new rules would state the change
  */
-public record Omission(String subject, String consequence, String placement, String explicitForm) {
+public record Omission(String file, String subject, String consequence, String placement, String explicitForm) {
     private static final int COUNT_MAX = 20;
     private static final int NAME_LENGTH_MAX = 250;
 
@@ -42,6 +43,7 @@ public record Omission(String subject, String consequence, String placement, Str
         Set<Omission> found = new LinkedHashSet<>();
         if (newRules.access().isEmpty() && oldRules.restrictsAccess()) {
             found.add(new Omission(
+                    "",
                     "the access section",
                     "every client would get all permissions",
                     "write",
@@ -49,13 +51,23 @@ public record Omission(String subject, String consequence, String placement, Str
         }
         for (String file : findMissingFiles(oldRules, newRules)) {
             found.add(new Omission(
+                    file,
                     "the file " + RulesWriter.quote(file),
                     "its rules and access entries would no longer apply",
                     "keep the file with the content",
                     "rules: []"));
         }
+        for (String file : findFilesThatLoseScope(oldRules, newRules)) {
+            found.add(new Omission(
+                    "",
+                    "the scope of " + RulesWriter.quote(file),
+                    "its rules and access entries would apply to all groups",
+                    "write in the operator's file",
+                    "scopes: {" + RulesWriter.quote(file) + ": '{}'}"));
+        }
         for (String user : findUsersLostBySplit(oldRules, newRules)) {
             found.add(new Omission(
+                    "",
                     "the access entries of " + RulesWriter.quote(user),
                     "that user would lose all permissions",
                     "add an entry that matches nothing",
@@ -79,6 +91,15 @@ public record Omission(String subject, String consequence, String placement, Str
         files.remove("");
         RulesText.split(newRules.text()).forEach(part -> files.remove(part.file()));
         return files;
+    }
+
+    /** Returns the files that had a scope, and are no longer listed, as when the operator's file is lost. */
+    private static List<String> findFilesThatLoseScope(Rules oldRules, Rules newRules) {
+        return RulesText.split(newRules.text()).stream()
+                .map(RulesText.Part::file)
+                .filter(file -> oldRules.lines().isRestricted(file)
+                        && !newRules.lines().scopes().containsKey(file))
+                .toList();
     }
 
     /** When a single file becomes a directory, only a lost user shows that a team's file is missing. */
@@ -117,6 +138,7 @@ public record Omission(String subject, String consequence, String placement, Str
             String match = RulesWriter.quote(oldRules.list().get(position).selector());
             return findEffectOfRemoval(group, before.get()).stream()
                     .map(effect -> new Omission(
+                            oldRules.lines().fileOfRule(position),
                             "the aggregation rule for " + match,
                             effect,
                             "add as the last rule",
@@ -132,6 +154,7 @@ public record Omission(String subject, String consequence, String placement, Str
                         && !after.get().hasGaugeMode(family.name())) {
                     String name = quoteName(family);
                     gauges.add(new Omission(
+                            oldRules.lines().fileOfRule(position),
                             "the mode of the summed gauge " + name,
                             "the next push would overwrite its total",
                             "add to its rule",

@@ -10,8 +10,10 @@ import dev.quorumgate.state.rules.ScheduleSpec;
 import dev.quorumgate.state.rules.StoreLimits;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -56,6 +58,21 @@ public enum RuleKey {
                         .map(RuleKey::settingOf)
                         .toList()
                 : isSetIn(rule) ? List.of(name()) : List.of();
+    }
+
+    /** Returns the value of each of a rule's settings, by its name in messages. */
+    static Map<String, Object> valuesOf(Rule rule) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        for (RuleKey key : values()) {
+            if (key == LABELS) {
+                rule.labels().orElse(List.of()).forEach(label -> values.put(settingOf(label), label.value()));
+            } else {
+                key.accessor
+                        .apply(rule)
+                        .ifPresent(value -> values.put(key == TIMING ? "schedule" : key.yamlKeyIn(rule), value));
+            }
+        }
+        return values;
     }
 
     private static String settingOf(Label label) {

@@ -1,14 +1,16 @@
 package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.metrics.format.GoQuote;
+import dev.quorumgate.cluster.model.OutdatedLogin;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.SourceLines;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.LabelMatcher;
+import dev.quorumgate.state.select.PromQl;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -56,6 +58,27 @@ public final class RuleWarnings {
         List<String> warnings = find(Rules.NONE, rules, Map.of());
         warnings.addAll(IneffectiveSettings.findWarnings(rules, any -> true, Optional.empty()));
         return abbreviate(warnings);
+    }
+
+    /** Returns a warning if jobs that have pushed without credentials would no longer be allowed to. */
+    public static Optional<String> findLockedOutJobs(Rules oldRules, Rules newRules, List<OutdatedLogin> logins) {
+        Permissions before = Permissions.of(oldRules, Grant.UNAUTHENTICATED);
+        Permissions after = Permissions.of(newRules, Grant.UNAUTHENTICATED);
+        List<String> jobs = logins.stream()
+                .filter(login -> login.isAnonymous()
+                        && login.key()
+                                .filter(key -> before.isAllowed(Permission.PUSH, key)
+                                        && !after.isAllowed(Permission.PUSH, key))
+                                .isPresent())
+                .map(login -> PromQl.quote(login.job()) + " (last at " + login.time() + ")")
+                .toList();
+        return jobs.isEmpty()
+                ? Optional.empty()
+                : Optional.of("these jobs have pushed without credentials, which would now get 401: "
+                        + String.join(", ", jobs.subList(0, Math.min(jobs.size(), COUNT_MAX)))
+                        + (jobs.size() > COUNT_MAX
+                                ? " and " + (jobs.size() - COUNT_MAX) + " more; the page /credentials lists all"
+                                : ""));
     }
 
     /** Cuts a list of warnings that is too long to read. */
@@ -120,7 +143,7 @@ public final class RuleWarnings {
     }
 
     private static String formatAdvice(LabelMatcher matcher, String pattern) {
-        return "; write " + matcher.name() + (isNegation(matcher) ? "!~" : "=~") + GoQuote.quoteWhole(pattern);
+        return "; write " + matcher.name() + (isNegation(matcher) ? "!~" : "=~") + PromQl.quote(pattern);
     }
 
     private static boolean isNegation(LabelMatcher matcher) {

@@ -33,7 +33,7 @@ public final class RulesFile {
     }
 
     /** The result of one read, of which exactly one part is present. */
-    private record Reading(Optional<String> text, Optional<String> error) {
+    private record Reading(Optional<String> text, Optional<RulesError> error) {
         boolean hasTextOf(Rules rules) {
             return text.filter(rules.text()::equals).isPresent();
         }
@@ -55,6 +55,7 @@ public final class RulesFile {
     private volatile Optional<Path> detachedFile = Optional.empty();
     private volatile Optional<Content> content = Optional.empty();
     private volatile Optional<String> problem = Optional.empty();
+    private volatile List<RulesError> errors = List.of();
     private volatile Rules lastValidRules = Rules.NONE;
 
     /** Creates an instance for a process that only checks the file, and does not know the node's heap. */
@@ -90,6 +91,11 @@ public final class RulesFile {
     /** Returns why the last content that has settled is invalid. */
     public Optional<String> problem() {
         return problem;
+    }
+
+    /** Returns the parts of the {@link #problem} that can be traced to a file or line. */
+    public List<RulesError> errors() {
+        return problem.isPresent() ? errors : List.of();
     }
 
     /** Returns a file that is mounted by itself, and whose source has been replaced. It will never change again. */
@@ -177,7 +183,8 @@ public final class RulesFile {
             RulesText.listFiles(path); // rejects a pipe
             return new Reading(Optional.of(RulesText.read(path)), Optional.empty());
         } catch (IOException e) {
-            return new Reading(Optional.empty(), Optional.of("--rules.file: " + e.getMessage()));
+            String file = e instanceof RulesText.UnreadableFileException unreadable ? unreadable.file() : "";
+            return new Reading(Optional.empty(), Optional.of(new RulesError(file, "--rules.file: " + e.getMessage())));
         }
     }
 
@@ -188,14 +195,18 @@ public final class RulesFile {
                 return known; // as at the first poll after the start
             }
         }
+        errors = reading.error.stream().toList();
         try {
             return RulesParser.parse(
-                    reading.text.orElseThrow(() -> new IOException(reading.error.orElseThrow())), budget.get());
+                    reading.text.orElseThrow(
+                            () -> new IOException(reading.error.orElseThrow().text())),
+                    budget.get());
         } catch (RulesTooLargeException e) {
             exceededBytes = budget.get().bytesMax();
             throw new IOException(
                     "--rules.file: '" + path + "': " + e.getMessage() + "; " + RulesTooLargeException.REMEDY, e);
         } catch (InvalidRulesException e) {
+            errors = e.errors();
             throw new IOException(
                     String.valueOf(e.getMessage())
                             .lines()

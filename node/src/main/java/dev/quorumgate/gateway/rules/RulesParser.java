@@ -20,6 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
@@ -45,19 +46,52 @@ public final class RulesParser {
     private static final int ERRORS_MAX = 50;
     private static final String RULES = "rules";
     private static final String ACCESS = "access";
+    private static final String PATTERNS_TOO_LARGE =
+            "the regular expressions are too large in total; use fewer or simpler ones";
 
     /** The rules or the grants of all files so far. Beyond the heap budget, only their lines are kept. */
     private record Entries<T>(
-            String key, int countMax, ToLongFunction<T> size, List<T> values, List<SourceLines.Line> lines) {
-        Entries(String key, int countMax, ToLongFunction<T> size) {
-            this(key, countMax, size, new ArrayList<>(), new ArrayList<>());
+            String key,
+            int countMax,
+            ToLongFunction<T> size,
+            Function<T, Stream<GroupSelector>> selectors,
+            List<T> values,
+            List<Place> places) {
+        Entries(String key, int countMax, ToLongFunction<T> size, Function<T, Stream<GroupSelector>> selectors) {
+            this(key, countMax, size, selectors, new ArrayList<>(), new ArrayList<>());
+        }
+
+        long estimatePatternSize(T value) {
+            return selectors
+                    .apply(value)
+                    .flatMap(selector -> selector.matchers().stream())
+                    .mapToLong(LabelMatcher::estimatePatternSize)
+                    .sum();
+        }
+
+        List<SourceLines.Line> lines() {
+            return places.stream()
+                    .map(place -> new SourceLines.Line(place.file, place.position.line()))
+                    .toList();
         }
     }
 
+    private record Place(String file, SourcePosition position) {
+        RulesError toError(String message) {
+            return RulesError.inFile(file, position + ": " + message);
+        }
+    }
+
+    private interface Confiner<T> {
+        T confine(T entry, GroupSelector scope) throws Scopes.OutOfScopeException;
+    }
+
     private final BoundedYamlParser.Budget budget = new BoundedYamlParser.Budget(VALUES_MAX, REPEATED_SIZE_MAX);
-    private final Entries<Rule> rules = new Entries<>(RULES, RULES_MAX, RulesSizeEstimator::ofRule);
-    private final Entries<Grant> grants = new Entries<>(ACCESS, GRANTS_MAX, RulesSizeEstimator::ofGrant);
-    private final Set<String> errorLines = new LinkedHashSet<>();
+    private final Entries<Rule> rules =
+            new Entries<>(RULES, RULES_MAX, RulesSizeEstimator::ofRule, RulesParser::listSelectors);
+    private final Entries<Grant> grants =
+            new Entries<>(ACCESS, GRANTS_MAX, RulesSizeEstimator::ofGrant, grant -> Stream.of(grant.selector()));
+    private final Set<RulesError> errorLines = new LinkedHashSet<>();
     private final RulesBudget heap;
     private long estimatedBytes;
     private long yamlBytes;
@@ -88,23 +122,70 @@ public final class RulesParser {
             throw new InvalidRulesException("1:1: the rules have more than " + RulesText.BYTES_MAX + " bytes");
         }
         estimatedBytes = RulesSizeEstimator.ofText(text);
-        for (RulesText.Part part : RulesText.split(text)) {
+        List<RulesText.Part> parts = RulesText.split(text);
+        Scopes scopes =
+                new Scopes(parts.stream().map(RulesText.Part::file).collect(Collectors.toCollection(TreeSet::new)));
+        for (RulesText.Part part : parts) {
             if (!isTooLarge && !budget.isExceeded() && errorLines.size() < ERRORS_MAX) {
-                parseFile(part);
+                parseFile(part, scopes);
             }
         }
-        if (!errorLines.isEmpty()) {
-            throw new InvalidRulesException(
-                    errorLines.stream().limit(ERRORS_MAX).collect(Collectors.joining("\n")));
-        }
-        RulesTooLargeException.throwIfExceeded(estimatedBytes, heap);
-        RulesTooLargeException.throwIfExceeded(parsingBytesPeak / PARSING_COPIES, heap.besideStoredRules());
-        Rules parsed = new Rules(text, rules.values, grants.values, new SourceLines(rules.lines, grants.lines));
+        throwIfInvalid();
+        errorLines.addAll(scopes.checkFiles());
+        throwIfInvalid();
+        applyScopes(rules, scopes, Scopes::confine);
+        applyScopes(grants, scopes, Scopes::confine);
+        checkScopedAccess(scopes);
+        throwIfInvalid();
+        Rules parsed = new Rules(
+                text, rules.values, grants.values, new SourceLines(rules.lines(), grants.lines(), scopes.byFile()));
         checkWorkOfPush(parsed);
         return parsed;
     }
 
-    private void parseFile(RulesText.Part part) {
+    private void throwIfInvalid() throws InvalidRulesException {
+        if (!errorLines.isEmpty()) {
+            throw new InvalidRulesException(
+                    errorLines.stream().limit(ERRORS_MAX).toList());
+        }
+        RulesTooLargeException.throwIfExceeded(estimatedBytes, heap);
+        RulesTooLargeException.throwIfExceeded(parsingBytesPeak / PARSING_COPIES, heap.besideStoredRules());
+    }
+
+    private <T> void applyScopes(Entries<T> entries, Scopes scopes, Confiner<T> confiner) {
+        for (int i = 0;
+                i < entries.values.size() && errorLines.size() < ERRORS_MAX && patternsSize <= PATTERNS_SIZE_MAX;
+                i++) {
+            Place place = entries.places.get(i);
+            T written = entries.values.get(i);
+            try {
+                T confined = confiner.confine(written, scopes.scopeOf(place.file));
+                entries.values.set(i, confined);
+                estimatedBytes += entries.size.applyAsLong(confined) - entries.size.applyAsLong(written);
+                patternsSize += entries.estimatePatternSize(confined) - entries.estimatePatternSize(written);
+            } catch (Scopes.OutOfScopeException e) {
+                errorLines.add(place.toError(String.valueOf(e.getMessage())));
+            }
+            if (patternsSize > PATTERNS_SIZE_MAX) {
+                errorLines.add(place.toError("with the scopes, " + PATTERNS_TOO_LARGE));
+            }
+        }
+    }
+
+    /** The first access entry closes all groups, which is more than a file with a scope may do. */
+    private void checkScopedAccess(Scopes scopes) {
+        if (grants.places.stream()
+                .noneMatch(place -> scopes.scopeOf(place.file).matchers().isEmpty())) {
+            grants.places.stream()
+                    .findFirst()
+                    .ifPresent(
+                            place -> errorLines.add(
+                                    place.toError(
+                                            "access: this entry would lock out the clients of all other groups; the file that sets the scopes needs an access section first")));
+        }
+    }
+
+    private void parseFile(RulesText.Part part, Scopes scopes) {
         yamlBytes = YamlFile.estimateParsedBytes(part.text(), VALUES_MAX);
         // Rules take at least about half as much memory as their nodes.
         boolean isMeasurable = canSpare(yamlBytes + yamlBytes / 2);
@@ -124,16 +205,16 @@ public final class RulesParser {
                     + "rules, write 'rules: []'");
         }
         parsed.ifPresent(root -> {
-            root.validateKeys(List.of(RULES, ACCESS));
-            parseEntries(root, part, errors, rules, EntryParser::parseRule, RulesParser::listSelectors);
-            parseEntries(root, part, errors, grants, EntryParser::parseGrant, grant -> Stream.of(grant.selector()));
+            root.validateKeys(List.of(RULES, ACCESS, Scopes.KEY));
+            scopes.read(part.file(), root);
+            parseEntries(root, part, errors, rules, EntryParser::parseRule);
+            parseEntries(root, part, errors, grants, EntryParser::parseGrant);
             if (root.hasList(ACCESS) && root.readMappings(ACCESS).isEmpty()) {
                 root.reject(
                         ACCESS, "expected at least one user; to allow everything, remove the section and pass --yes");
             }
         });
-        String prefix = part.file().isEmpty() ? "" : part.file() + ":";
-        errors.errors().forEach(line -> errorLines.add(prefix + line.replace("\n", "\\n")));
+        errors.errors().forEach(line -> errorLines.add(RulesError.inFile(part.file(), line)));
     }
 
     /** Parses a file's rules or grants. Stops early in an invalid document, to compile no further patterns. */
@@ -142,10 +223,9 @@ public final class RulesParser {
             RulesText.Part part,
             ValidationErrors<SourcePosition> errors,
             Entries<T> entries,
-            Function<YamlMapping, T> parser,
-            Function<T, Stream<GroupSelector>> selectorsOf) {
+            Function<YamlMapping, T> parser) {
         List<YamlMapping> mappings = root.readMappings(entries.key);
-        int count = entries.lines.size() + mappings.size();
+        int count = entries.places.size() + mappings.size();
         if (count > entries.countMax) {
             isTooLarge = true;
             root.reject(
@@ -162,16 +242,11 @@ public final class RulesParser {
             if (fitsWhileParsing()) {
                 entries.values.add(value);
             }
-            entries.lines.add(
-                    new SourceLines.Line(part.file(), mapping.position().line()));
-            patternsSize += selectorsOf
-                    .apply(value)
-                    .flatMap(selector -> selector.matchers().stream())
-                    .mapToLong(LabelMatcher::estimatePatternSize)
-                    .sum();
+            entries.places.add(new Place(part.file(), mapping.position()));
+            patternsSize += entries.estimatePatternSize(value);
             if (patternsSize > PATTERNS_SIZE_MAX) {
                 isTooLarge = true;
-                root.reject(entries.key, "the regular expressions are too large in total; use fewer or simpler ones");
+                root.reject(entries.key, PATTERNS_TOO_LARGE);
             }
         }
     }

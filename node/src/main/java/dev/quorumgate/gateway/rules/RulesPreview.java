@@ -24,7 +24,9 @@ import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -32,8 +34,10 @@ import java.util.stream.IntStream;
  *
  * @param rules the group and series counts of each rule without expired groups, in document order
  * @param affected the sorted keys of the affected groups, by effect
+ * @param takeovers the groups of each takeover
  */
-public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>> affected) {
+public record RulesPreview(
+        List<RuleUsage> rules, Map<Effect, List<GroupingKey>> affected, Map<Takeover, List<GroupingKey>> takeovers) {
     /** An effect that new rules would have on a stored group. */
     public enum Effect {
         EXPIRES,
@@ -48,7 +52,9 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
         /** Pushes to the group would be aggregated instead of replacing the stored values. */
         STARTS_ADDING,
         /** The next push would overwrite some or all of the group's totals. */
-        STOPS_ADDING
+        STOPS_ADDING,
+        /** The group is subject to a {@link Takeover}. */
+        TAKEN_OVER
     }
 
     /** The number of groups and series that a rule matches. */
@@ -104,6 +110,9 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
                         /* includesIntervals= */ true,
                         /* includesListedJobs= */ true);
         Rules oldRules = view.rules().document();
+        Map<Takeover, List<GroupingKey>> takeovers = Takeover.findAll(oldRules, newRules, allGroups);
+        Set<GroupingKey> takenOver =
+                takeovers.values().stream().flatMap(List::stream).collect(Collectors.toSet());
         Map<Effect, List<GroupingKey>> affected = new EnumMap<>(Effect.class);
         for (Effect effect : Effect.values()) {
             Predicate<Group> applies = switch (effect) {
@@ -116,16 +125,18 @@ public record RulesPreview(List<RuleUsage> rules, Map<Effect, List<GroupingKey>>
                 case AT_LIMIT -> group -> rulesAtLimit.findMatches(group.key()).length > 0;
                 case STARTS_ADDING -> group -> isAggregated(newRules, group) && !isAggregated(oldRules, group);
                 case STOPS_ADDING -> group -> wouldLoseTotals(group, oldRules, newRules);
+                case TAKEN_OVER -> group -> takenOver.contains(group.key());
             };
             affected.put(
                     effect,
                     allGroups.stream()
-                            .filter(group -> group.isExpired() == (effect == Effect.LOSES_PUSH_TIME))
+                            .filter(group -> effect == Effect.TAKEN_OVER
+                                    || group.isExpired() == (effect == Effect.LOSES_PUSH_TIME))
                             .filter(applies)
                             .map(Group::key)
                             .toList());
         }
-        return new RulesPreview(usages, affected);
+        return new RulesPreview(usages, affected, takeovers);
     }
 
     /**

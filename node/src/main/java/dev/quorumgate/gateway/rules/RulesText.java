@@ -38,6 +38,22 @@ public final class RulesText {
      */
     public record Part(String file, String text) {}
 
+    /** Thrown if one file of a directory cannot be read. */
+    static final class UnreadableFileException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private final String file;
+
+        UnreadableFileException(String file, IOException cause) {
+            super(cause.getMessage(), cause);
+            this.file = file;
+        }
+
+        String file() {
+            return file;
+        }
+    }
+
     private RulesText() {}
 
     /** Converts line endings to LF, so that the text does not depend on the editor. */
@@ -52,21 +68,29 @@ public final class RulesText {
         }
         StringBuilder joined = new StringBuilder();
         for (Path file : listFiles(path)) {
-            String header = HEADER + file.getFileName() + "\n";
-            if (!HEADER_LINE.matcher(header).matches()) {
-                throw new IOException("the name of '" + file + "' has a control character");
+            try {
+                joined.append(readWithHeader(file));
+            } catch (IOException e) {
+                throw new UnreadableFileException(String.valueOf(file.getFileName()), e);
             }
-            String text = normalizeLineEndings(BoundedFileReader.readText(file, BYTES_MAX));
-            if (HEADER_LINE.matcher(text).find()) {
-                throw new IOException("'" + file + "' has a line '" + HEADER
-                        + "NAME' from 'rules get'; save each part as its own file, without that line");
-            }
-            joined.append(header).append(text).append(text.endsWith("\n") ? "" : "\n");
             if (joined.length() > BYTES_MAX) {
                 throw new IOException("the files in '" + path + "' have more than " + BYTES_MAX + " bytes together");
             }
         }
         return joined.toString();
+    }
+
+    private static String readWithHeader(Path file) throws IOException {
+        String header = HEADER + file.getFileName() + "\n";
+        if (!HEADER_LINE.matcher(header).matches()) {
+            throw new IOException("the name of '" + file + "' has a control character");
+        }
+        String text = normalizeLineEndings(BoundedFileReader.readText(file, BYTES_MAX));
+        if (HEADER_LINE.matcher(text).find()) {
+            throw new IOException("'" + file + "' has a line '" + HEADER
+                    + "NAME' from 'rules get'; save each part as its own file, without that line");
+        }
+        return header + text + (text.endsWith("\n") ? "" : "\n");
     }
 
     /** Returns a directory's rules files in name order, or else the path itself. Each is regular or missing. */

@@ -1,14 +1,12 @@
 package dev.quorumgate.gateway.rules;
 
 import dev.quorumgate.metrics.format.GoQuote;
-import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.sum.Aggregation;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.state.select.GroupSelector;
-import dev.quorumgate.state.select.LabelMatcher;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -103,15 +101,6 @@ public final class RulesWriter {
 
     /** Returns a selector as the value of {@code match}. */
     static String quote(GroupSelector selector) {
-        return selector.matchers().stream()
-                .map(matcher -> formatMatcher(matcher).replace("'", "''"))
-                .collect(Collectors.joining(",", "'{", "}'"));
-    }
-
-    private static String formatMatcher(LabelMatcher matcher) {
-        String name = matcher.name();
-        return (NameRules.LEGACY.isValidLabelName(name) ? name : GoQuote.quoteWhole(name))
-                + matcher.operator().symbol()
-                + GoQuote.quoteWhole(matcher.value());
+        return "'" + selector + "'";
     }
 }

@@ -21,6 +21,7 @@ import java.util.function.Supplier;
  * @param localReport this node's status report
  * @param pushesRefused true if, as far as this node knows, pushes are rejected because a disk is full
  * @param pollMembers collects the status reports and refused pushes of all members within a second; never fails
+ * @param pollOutdatedLogins the same with the outdated logins
  */
 public record ClusterInfo(
         Supplier<String> id,
@@ -30,4 +31,5 @@ public record ClusterInfo(
         Supplier<Optional<ReplicationStatistics>> statistics,
         Supplier<NodeReport> localReport,
         BooleanSupplier pushesRefused,
-        Supplier<CompletableFuture<ClusterView>> pollMembers) {}
+        Supplier<CompletableFuture<ClusterView>> pollMembers,
+        Supplier<CompletableFuture<ClusterView>> pollOutdatedLogins) {}

@@ -18,8 +18,8 @@ final class LimitMetrics {
     private final Supplier<StateView> latestView;
     private final StoreLimits flagLimits;
 
-    /** A group or series limit and its usage. {@code rule} and {@code match} are empty if a flag sets the limit. */
-    private record Limit(String rule, String match, String name, long used, long max) {}
+    /** A group or series limit and its usage. {@code rule}, {@code source} and {@code match} are empty if a flag sets the limit. */
+    private record Limit(String rule, String source, String match, String name, long used, long max) {}
 
     LimitMetrics(PrometheusRegistry registry, Supplier<StateView> latestView, StoreLimits flagLimits) {
         this.registry = registry;
@@ -49,33 +49,36 @@ final class LimitMetrics {
         GaugeWithCallback.builder()
                 .name(name)
                 .help(help)
-                .labelNames("rule", "match", "limit")
+                .labelNames("rule", "source", "match", "limit")
                 .callback(callback -> collectLimits().stream()
                         .filter(filter)
-                        .forEach(limit ->
-                                callback.call(value.applyAsDouble(limit), limit.rule, limit.match, limit.name)))
+                        .forEach(limit -> callback.call(
+                                value.applyAsDouble(limit), limit.rule, limit.source, limit.match, limit.name)))
                 .register(registry);
     }
 
     private List<Limit> collectLimits() {
         StateView view = latestView.get();
         List<Limit> limits = new ArrayList<>();
-        limits.add(new Limit("", "", "--limit.groups", view.byKey().size(), flagLimits.groups()));
-        limits.add(new Limit("", "", "--limit.series", view.seriesCount(), flagLimits.series()));
+        limits.add(new Limit("", "", "", "--limit.groups", view.byKey().size(), flagLimits.groups()));
+        limits.add(new Limit("", "", "", "--limit.series", view.seriesCount(), flagLimits.series()));
         ActiveRules rules = view.rules();
         for (int i : rules.document().limitedRules()) {
             Rule rule = rules.document().list().get(i);
             ActiveRules.Usage used = rules.usage().get(i);
             String ruleNumber = Integer.toString(i + 1);
-            String match = rule.selector().toString();
+            String source = rules.document().lines().locateRule(i);
+            String match = rule.selector().toUnescapedString();
             limits.add(new Limit(
                     ruleNumber,
+                    source,
                     match,
                     "max_groups",
                     used.groups(),
                     rule.limits().groups()));
             limits.add(new Limit(
                     ruleNumber,
+                    source,
                     match,
                     "max_series",
                     used.series(),

@@ -53,7 +53,7 @@ public final class NodeMetrics {
             .name("quorumgate_auth_failures_total")
             .help("Requests whose password was wrong, or was not checked because of too many failed attempts.")
             .register(registry);
-    private final AnonymousPushes anonymousPushes = new AnonymousPushes(registry);
+    private final OutdatedLogins outdatedLogins = new OutdatedLogins(registry);
     private final Summary scrapeWait;
     private final Summary scrapeWrite;
     private final Counter scrapes;
@@ -332,8 +332,8 @@ public final class NodeMetrics {
         refusals.recordUnauthorized(count);
     }
 
-    public void recordAnonymousPush(String job) {
-        anonymousPushes.record(job);
+    public OutdatedLogins outdatedLogins() {
+        return outdatedLogins;
     }
 
     public void recordFailedLogin() {

@@ -1,5 +1,6 @@
 package dev.quorumgate.http.auth;
 
+import dev.quorumgate.config.AddressRange;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.request.RefusalReason;
@@ -12,7 +13,10 @@ import io.javalin.http.Context;
 import io.javalin.http.Handler;
 import io.javalin.http.HandlerType;
 import io.javalin.http.Header;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -26,6 +30,7 @@ import org.eclipse.jetty.server.Request;
  * every request, even if no route matches.
  */
 public final class AuthHandler implements Handler {
+    private static final String PROXY_USER_HEADER = "X-Forwarded-User";
     private static final String EARLY_DECISION_ATTRIBUTE = EarlyDecision.class.getName();
 
     private final RequestAuthenticator authenticator;
@@ -64,10 +69,34 @@ public final class AuthHandler implements Handler {
 
     private CompletableFuture<RequestAuthenticator.Decision> authenticate(Request request, boolean isWrite) {
         return authenticator.authenticate(
+                findProxyUsers(request),
                 request.getHeaders().get(HttpHeader.AUTHORIZATION),
                 () -> Request.getRemoteAddr(request),
                 () -> clientCertificate(request),
                 isWrite);
+    }
+
+    /** Returns the values of the user header, or none unless the connection itself comes from an authenticating proxy. */
+    private List<String> findProxyUsers(Request request) {
+        List<AddressRange> proxies = authenticator.config().authProxies();
+        // The request's own address may be from X-Forwarded-For.
+        return !proxies.isEmpty()
+                        && request.getConnectionMetaData()
+                                        .getConnection()
+                                        .getEndPoint()
+                                        .getRemoteSocketAddress()
+                                instanceof InetSocketAddress peer
+                        && proxies.stream().anyMatch(range -> range.contains(peer.getAddress()))
+                ? request.getHeaders().getValuesList(PROXY_USER_HEADER).stream()
+                        .filter(user -> !user.isEmpty())
+                        .map(AuthHandler::decodeUtf8)
+                        .toList()
+                : List.of();
+    }
+
+    /** Jetty reads a header as ISO 8859-1, but proxies and rules files use UTF-8. */
+    private static String decodeUtf8(String header) {
+        return new String(header.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }
 
     @Override
@@ -106,7 +135,7 @@ public final class AuthHandler implements Handler {
             authenticator.config().headers().forEach(ctx::header);
         }
         if (denial == null) {
-            Requests.setUserNames(ctx, decision.userNames());
+            Requests.setIdentity(ctx, decision.userNames(), decision.hasOldPassword());
         } else {
             reject(ctx, denial);
         }

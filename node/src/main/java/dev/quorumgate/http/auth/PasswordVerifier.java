@@ -10,9 +10,11 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,6 +23,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +64,8 @@ final class PasswordVerifier implements AutoCloseable {
 
     enum Result {
         RIGHT,
+        /** The password is accepted, but its hash is not the first of the user's. */
+        OLD,
         WRONG,
         /** The password was not verified, because too many attempts for the same user and client address are queued. */
         TOO_MANY
@@ -70,17 +75,23 @@ final class PasswordVerifier implements AutoCloseable {
     private final class VerificationTask implements Runnable, Comparable<VerificationTask> {
         private final CacheKey cacheKey;
         private final byte[] password;
-        private final String hash;
+        private final List<String> hashes;
+        private final int validCount;
         private final boolean userExists;
         private final long sequence = nextSequence.getAndIncrement();
         private final CompletableFuture<Result> future;
 
         VerificationTask(
-                CacheKey cacheKey, byte[] password, String hash, boolean userExists, CompletableFuture<Result> future) {
+                CacheKey cacheKey,
+                byte[] password,
+                List<String> hashes,
+                int validCount,
+                CompletableFuture<Result> future) {
             this.cacheKey = cacheKey;
             this.password = password;
-            this.hash = hash;
-            this.userExists = userExists;
+            this.hashes = hashes;
+            this.validCount = validCount;
+            this.userExists = validCount > 0;
             this.future = future;
         }
 
@@ -93,9 +104,13 @@ final class PasswordVerifier implements AutoCloseable {
         public void run() {
             try {
                 long startNanos = System.nanoTime();
-                boolean matches = hashMatcher.matches(password, hash);
+                Result result = Result.WRONG;
+                for (int i = 0; i < hashes.size() && result == Result.WRONG; i++) {
+                    if (hashMatcher.matches(password, hashes.get(i)) && i < validCount) {
+                        result = i == 0 ? Result.RIGHT : Result.OLD;
+                    }
+                }
                 lastDurationNanos = System.nanoTime() - startNanos;
-                Result result = matches && userExists ? Result.RIGHT : Result.WRONG;
                 cacheResult(cacheKey, result);
                 future.complete(result);
             } catch (RuntimeException | Error e) {
@@ -164,12 +179,10 @@ final class PasswordVerifier implements AutoCloseable {
      *
      * @param hashes the password hashes, by user name
      */
-    CompletableFuture<Result> verify(Map<String, Secret> hashes, BasicCredentials credentials, String address) {
-        Secret hash = hashes.get(credentials.user());
-        boolean userExists = hash != null;
-        // Do the same work for unknown users, so that timing does not reveal which users exist.
-        String expectedHash = hash != null ? hash.text() : buildDummyHash(hashes);
-        CacheKey cacheKey = computeCacheKey(credentials, expectedHash);
+    CompletableFuture<Result> verify(Map<String, List<Secret>> hashes, BasicCredentials credentials, String address) {
+        List<Secret> own = hashes.getOrDefault(credentials.user(), List.of());
+        boolean userExists = !own.isEmpty();
+        CacheKey cacheKey = computeCacheKey(credentials, own);
         Result cached = findCachedResult(cacheKey);
         if (cached != null) {
             return CompletableFuture.completedFuture(cached);
@@ -183,7 +196,8 @@ final class PasswordVerifier implements AutoCloseable {
         String queueName = userExists ? credentials.user() + ":" + address : UNKNOWN_USERS_QUEUE;
         if (enqueue(
                 queueName,
-                () -> new VerificationTask(cacheKey, credentials.password(), expectedHash, userExists, future))) {
+                () -> new VerificationTask(
+                        cacheKey, credentials.password(), padWithDummies(own, hashes), own.size(), future))) {
             return future;
         }
         return future.completeOnTimeout(
@@ -243,20 +257,20 @@ final class PasswordVerifier implements AutoCloseable {
     }
 
     private void cacheResult(CacheKey cacheKey, Result result) {
-        Map<CacheKey, Result> cache = result == Result.RIGHT ? successCache : failureCache;
+        Map<CacheKey, Result> cache = result == Result.WRONG ? failureCache : successCache;
         synchronized (cache) {
             cache.put(cacheKey, result);
         }
     }
 
-    private CacheKey computeCacheKey(BasicCredentials credentials, String hash) {
+    private CacheKey computeCacheKey(BasicCredentials credentials, List<Secret> hashes) {
         try {
             Mac mac = Mac.getInstance(MAC);
             mac.init(hmacKey);
             byte[] user = credentials.user().getBytes(StandardCharsets.UTF_8);
             mac.update(ByteBuffer.allocate(4).putInt(user.length).array());
             mac.update(user);
-            mac.update(hash.getBytes(StandardCharsets.ISO_8859_1));
+            hashes.forEach(hash -> mac.update(hash.text().getBytes(StandardCharsets.ISO_8859_1)));
             mac.update((byte) 0);
             mac.update(credentials.password());
             return new CacheKey(ByteBuffer.wrap(mac.doFinal()));
@@ -265,10 +279,20 @@ final class PasswordVerifier implements AutoCloseable {
         }
     }
 
+    /** Gives every wrong guess the same number of hashes to check, so that timing does not reveal which users exist. */
+    private static List<String> padWithDummies(List<Secret> own, Map<String, List<Secret>> hashes) {
+        int count = hashes.values().stream().mapToInt(List::size).max().orElse(1);
+        return Stream.concat(
+                        own.stream().map(Secret::text),
+                        Collections.nCopies(count - own.size(), buildDummyHash(hashes)).stream())
+                .toList();
+    }
+
     /** Returns a dummy hash for unknown users, which takes as long to verify as the slowest configured bcrypt hash. */
-    private static String buildDummyHash(Map<String, Secret> hashes) {
+    private static String buildDummyHash(Map<String, List<Secret>> hashes) {
         return "$2y$"
                 + hashes.values().stream()
+                        .flatMap(List::stream)
                         .filter(hash -> !SaltedSha256.isValidHash(hash.text()))
                         .map(hash -> hash.text().substring(4, 6))
                         .max(String::compareTo)

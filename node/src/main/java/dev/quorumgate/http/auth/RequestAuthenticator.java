@@ -4,6 +4,7 @@ import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.common.concurrent.RateLimit;
 import dev.quorumgate.common.tls.CertificateNames;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
+import dev.quorumgate.gateway.telemetry.OutdatedLogins;
 import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
@@ -29,10 +30,13 @@ import org.slf4j.LoggerFactory;
 public final class RequestAuthenticator implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(RequestAuthenticator.class);
 
+    private static final int PROXY_USER_LENGTH_MAX = 256;
+
     private final Supplier<WebConfigFile.State> webConfig;
     private final PasswordVerifier passwordVerifier = new PasswordVerifier();
     private final Optional<RateLimit> rateLimit;
     private final FailedLogins failedLogins;
+    private final OutdatedLogins outdatedLogins;
     private final StateReader reader;
     private final Readiness readiness;
 
@@ -41,6 +45,9 @@ public final class RequestAuthenticator implements AutoCloseable {
         RATE_LIMIT(429, "Too Many Requests"),
         NO_PASSWORD(401, "Unauthorized"),
         WRONG_PASSWORD(401, "Unauthorized"),
+        INVALID_PROXY_USER(
+                400,
+                "X-Forwarded-User: expected one user name of at most 256 characters, other than * and (anonymous)"),
         TOO_MANY_PASSWORDS(503, "too many passwords are being checked; try again soon"),
         STARTING(503, "not stored: this node is starting, and cannot confirm the access rules yet"),
         LOCKED(503, WebConfigFile.LOCK_REASON);
@@ -66,7 +73,7 @@ public final class RequestAuthenticator implements AutoCloseable {
             return switch (this) {
                 case NO_PASSWORD -> Optional.of("the client sent no basic auth credentials");
                 case WRONG_PASSWORD -> Optional.of("the user name or password is wrong");
-                case RATE_LIMIT, TOO_MANY_PASSWORDS, STARTING, LOCKED -> Optional.empty();
+                case RATE_LIMIT, INVALID_PROXY_USER, TOO_MANY_PASSWORDS, STARTING, LOCKED -> Optional.empty();
             };
         }
     }
@@ -75,15 +82,16 @@ public final class RequestAuthenticator implements AutoCloseable {
      * The result of authenticating a request.
      *
      * @param denial why the request is rejected, or empty if it is admitted
-     * @param userNames the basic auth user, the names in a verified client certificate, or {@link Grant#UNAUTHENTICATED}
+     * @param userNames the proxy or basic auth user, the names in a verified client certificate, or {@link
+     *     Grant#UNAUTHENTICATED}
      */
-    public record Decision(Optional<Denial> denial, List<String> userNames) {
+    public record Decision(Optional<Denial> denial, List<String> userNames, boolean hasOldPassword) {
         private static Decision deny(Denial denial) {
-            return new Decision(Optional.of(denial), List.of());
+            return new Decision(Optional.of(denial), List.of(), false);
         }
 
         private static Decision admit(List<String> userNames) {
-            return new Decision(Optional.empty(), userNames);
+            return new Decision(Optional.empty(), userNames, false);
         }
     }
 
@@ -99,6 +107,7 @@ public final class RequestAuthenticator implements AutoCloseable {
         this.readiness = readiness;
         this.webConfig = webConfig;
         this.failedLogins = new FailedLogins(metrics);
+        this.outdatedLogins = metrics.outdatedLogins();
         this.rateLimit = webConfig
                 .get()
                 .config()
@@ -114,11 +123,13 @@ public final class RequestAuthenticator implements AutoCloseable {
      * Applies the rate limit to a request, and authenticates it. The future may complete on a password verifier or Raft
      * thread, so callers must do further work on another executor.
      *
+     * @param proxyUsers the user names that an authenticating proxy has sent, if the request comes from one
      * @param authorization the {@code Authorization} header, or null if it is absent
      * @param certificate supplies the certificate that the client presented, if any
      * @param isWrite true if the request pushes or deletes
      */
     public CompletableFuture<Decision> authenticate(
+            List<String> proxyUsers,
             @Nullable String authorization,
             Supplier<String> address,
             Supplier<Optional<X509Certificate>> certificate,
@@ -130,11 +141,20 @@ public final class RequestAuthenticator implements AutoCloseable {
         if (current.config().isLocked()) {
             return CompletableFuture.completedFuture(Decision.deny(Denial.LOCKED));
         }
+        if (!proxyUsers.isEmpty()) {
+            return CompletableFuture.completedFuture(
+                    isValidProxyUser(proxyUsers)
+                            ? Decision.admit(proxyUsers)
+                            : Decision.deny(Denial.INVALID_PROXY_USER));
+        }
         if (current.config().passwords().isEmpty()) {
             Optional<X509Certificate> verified =
                     current.config().verifiesClients() ? certificate.get() : Optional.empty();
-            return CompletableFuture.completedFuture(Decision.admit(
-                    verified.map(each -> List.copyOf(CertificateNames.of(each))).orElse(List.of())));
+            if (verified.isPresent() || !current.config().requiresLogin()) {
+                return CompletableFuture.completedFuture(
+                        Decision.admit(verified.map(each -> List.copyOf(CertificateNames.of(each)))
+                                .orElse(List.of())));
+            }
         }
         if (authorization == null && admitsWithoutPassword(reader.latestView(), isWrite)) {
             return CompletableFuture.completedFuture(Decision.admit(Grant.UNAUTHENTICATED));
@@ -146,6 +166,15 @@ public final class RequestAuthenticator implements AutoCloseable {
         return BasicCredentials.parse(authorization)
                 .map(credentials -> checkPassword(current.config(), credentials, address.get()))
                 .orElseGet(() -> CompletableFuture.completedFuture(denyUnauthorized(denial, address.get())));
+    }
+
+    /** Several values mean that the proxy has kept one from its client. */
+    private static boolean isValidProxyUser(List<String> values) {
+        String user = values.get(0);
+        return values.size() == 1
+                && user.length() <= PROXY_USER_LENGTH_MAX
+                && !user.equals(Grant.EVERYONE)
+                && !user.equals(Grant.ANONYMOUS);
     }
 
     /**
@@ -177,6 +206,10 @@ public final class RequestAuthenticator implements AutoCloseable {
         return passwordVerifier.verify(config.passwords(), credentials, address).thenApply(result -> {
             if (result == PasswordVerifier.Result.RIGHT) {
                 return Decision.admit(List.of(credentials.user()));
+            }
+            if (result == PasswordVerifier.Result.OLD) {
+                outdatedLogins.recordRequest(credentials.user());
+                return new Decision(Optional.empty(), List.of(credentials.user()), true);
             }
             failedLogins.record(Optional.of(credentials.user()).filter(config.passwords()::containsKey), address);
             return result == PasswordVerifier.Result.WRONG

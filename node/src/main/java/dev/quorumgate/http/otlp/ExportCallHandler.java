@@ -73,6 +73,7 @@ final class ExportCallHandler implements ServerCallHandler<InputStream, ExportMe
         String idempotencyKey = Objects.requireNonNullElse(headers.get(IDEMPOTENCY_KEY), "");
         QueuedRequest ticket = message.ticket();
         CompletableFuture<RequestAuthenticator.Decision> authDecision = authenticator.authenticate(
+                /* proxyUsers= */ List.of(),
                 headers.get(AUTHORIZATION),
                 source.getAddress()::getHostAddress,
                 () -> findClientCertificate(call),
@@ -128,6 +129,7 @@ final class ExportCallHandler implements ServerCallHandler<InputStream, ExportMe
         Client client = new Client(
                 false,
                 decision.userNames(),
+                decision.hasOldPassword(),
                 Actor.of(decision.userNames(), source.getAddress().getHostAddress() + ":" + source.getPort()),
                 RequestLine.ofGrpc(call.getMethodDescriptor().getFullMethodName()),
                 Client.hashIdempotencyKey(idempotencyKey),

@@ -1,5 +1,7 @@
 package dev.quorumgate.http.pages;
 
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.OutdatedLogin;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.model.JobOrder;
@@ -9,6 +11,7 @@ import dev.quorumgate.gateway.query.JobSearch;
 import dev.quorumgate.gateway.query.Parameters;
 import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.query.TrashQuery;
+import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.http.pages.view.GroupFilter;
 import dev.quorumgate.http.pages.view.GroupsPage;
 import dev.quorumgate.http.pages.view.JobPage;
@@ -22,6 +25,7 @@ import dev.quorumgate.http.pages.view.RulesPage;
 import dev.quorumgate.http.pages.view.TrashPage;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.metrics.format.NameRules;
+import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import io.javalin.http.Context;
@@ -124,12 +128,28 @@ final class ListPages {
         }
     }
 
+    static void sendCredentialsPage(Context ctx, PageLayout layout, ClusterView members, Permissions permissions)
+            throws IOException, InvalidParameterException, SelectorTooExpensiveException {
+        String search = readSearchParameter(ctx);
+        List<OutdatedLogin> logins = SearchQuery.of(search)
+                .filterLogins(members.outdatedLogins().stream()
+                        .filter(new Redactor(permissions)::canSee)
+                        .toList());
+        PageResponse.send(
+                ctx,
+                200,
+                PageRenderer.renderCredentials(
+                        layout, search, logins, parseOffset(ctx), members.unreachableMemberNames()));
+    }
+
     void sendTrashPage(Context ctx, PageLayout layout, PageData data)
             throws IOException, InvalidParameterException, SelectorTooExpensiveException {
         String search = readSearchParameter(ctx);
-        TrashQuery query = new TrashQuery(SearchQuery.of(search), OptionalLong.empty(), OptionalLong.empty());
-        TrashPage page =
-                TrashPage.of(search, query.find(data.stateView(), data.now()), parseOffset(ctx), layout::canDelete);
+        OptionalLong deletion =
+                parseParameters(ctx, TrashQuery.DELETION).longValue(TrashQuery.DELETION, 1, Long.MAX_VALUE);
+        TrashQuery query = new TrashQuery(SearchQuery.of(search), deletion, OptionalLong.empty());
+        TrashPage page = TrashPage.of(
+                search, deletion, query.find(data.stateView(), data.now()), parseOffset(ctx), layout::canDelete);
         if (!PageResponse.trySendNotModified(ctx, layout, data, List.of(page.groupCount(), page.seriesCount()))) {
             PageResponse.send(ctx, 200, PageRenderer.renderTrash(layout, page));
         }
@@ -138,7 +158,7 @@ final class ListPages {
     void sendRulesPage(Context ctx, PageLayout layout, PageData data)
             throws IOException, InvalidParameterException, SelectorTooExpensiveException {
         List<String> deviating = RulesPage.findDeviatingMembers(data);
-        List<?> files = List.of(data.members().governingRulesFile(), deviating);
+        List<?> files = List.of(data.members().governingRulesFile(), deviating, RulesPage.findErrors(data));
         if (!PageResponse.trySendNotModified(ctx, layout, data, files)) {
             long ruleNumber = parseParameters(ctx, "rule")
                     .longValue("rule", 1, Integer.MAX_VALUE)

@@ -240,7 +240,12 @@ public final class PageDataLoader {
         return Notice.error(
                 alarm.kind() + " on " + alarm.member() + " since " + DisplayFormat.formatTimeToSecond(alarm.since())
                         + ":",
-                isAdmin ? formatAsSentence(alarm.detail()) : "For the details, run: quorumgate alarm list");
+                isAdmin
+                        ? formatAsSentence(alarm.detail())
+                        : (alarm.kind() == Alarm.Kind.BAD_CONFIG
+                                        ? "The Rules page shows any error in a rules file. "
+                                        : "")
+                                + "For the details, run: quorumgate alarm list");
     }
 
     private static String formatAsSentence(String text) {

@@ -23,6 +23,8 @@ import org.eclipse.jetty.server.Request;
 public final class Requests {
     private static final String USER_NAMES_ATTRIBUTE = "quorumgate.user";
 
+    private static final String OLD_PASSWORD_ATTRIBUTE = "quorumgate.oldPassword";
+
     private Requests() {}
 
     /** Returns the original Jetty request underlying the servlet API, whose body can be read without blocking. */
@@ -77,13 +79,16 @@ public final class Requests {
         return Request.getRemoteAddr(request) + ":" + Request.getRemotePort(request);
     }
 
-    /** Records the client's authenticated user names. */
-    public static void setUserNames(Context ctx, List<String> userNames) {
+    /** Records the client's authenticated user names, and whether its password is an old one. */
+    public static void setIdentity(Context ctx, List<String> userNames, boolean hasOldPassword) {
         ctx.attribute(USER_NAMES_ATTRIBUTE, userNames);
+        if (hasOldPassword) {
+            ctx.attribute(OLD_PASSWORD_ATTRIBUTE, true);
+        }
     }
 
     /**
-     * Returns the basic auth user, or else the names in a verified client certificate. For an anonymous client,
+     * Returns the proxy or basic auth user, or else the names in a verified client certificate. For an anonymous client,
      * the list is {@link Grant#UNAUTHENTICATED} if the node has passwords, and otherwise empty.
      */
     public static List<String> userNames(Context ctx) {
@@ -106,6 +111,7 @@ public final class Requests {
         return new Client(
                 false,
                 userNames(ctx),
+                ctx.attribute(OLD_PASSWORD_ATTRIBUTE) != null,
                 Actor.of(userNames(ctx), remoteAddress(ctx)),
                 new RequestLine(method(ctx), rawPath(ctx), Objects.requireNonNullElse(ctx.queryString(), "")),
                 Client.hashIdempotencyKey(header(ctx, "Idempotency-Key")),

@@ -1,6 +1,7 @@
 package dev.quorumgate.http.webconfig;
 
 import dev.quorumgate.common.tls.CipherOrder;
+import dev.quorumgate.config.AddressRange;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -15,7 +16,8 @@ import javax.net.ssl.SSLParameters;
  *
  * @param http2 true if HTTP/2 is offered; applies only with TLS
  * @param headers the headers added to every response
- * @param passwords the password hashes by user name, or empty if basic auth is disabled
+ * @param passwords each user's password hashes with the current one first, or empty if basic auth is disabled
+ * @param authProxies the addresses from which {@code X-Forwarded-User} names the user
  * @param warnings warnings about the file, each with its line and column
  * @param isLocked true if every request must be rejected, because the file has changed and may now restrict clients in
  *     a way that is not in effect
@@ -25,16 +27,18 @@ public record WebConfig(
         boolean http2,
         SortedMap<String, String> headers,
         Optional<RateLimit> rateLimit,
-        Map<String, Secret> passwords,
+        Map<String, List<Secret>> passwords,
+        List<AddressRange> authProxies,
         List<String> warnings,
         boolean isLocked) {
     /** The configuration for an empty or absent file: no TLS and no basic auth. */
-    public static final WebConfig NONE =
-            new WebConfig(Optional.empty(), true, new TreeMap<>(), Optional.empty(), Map.of(), List.of(), false);
+    public static final WebConfig NONE = new WebConfig(
+            Optional.empty(), true, new TreeMap<>(), Optional.empty(), Map.of(), List.of(), List.of(), false);
 
     public WebConfig {
         headers = Collections.unmodifiableSortedMap(new TreeMap<>(headers));
         passwords = Map.copyOf(passwords);
+        authProxies = List.copyOf(authProxies);
         warnings = List.copyOf(warnings);
     }
 
@@ -111,13 +115,18 @@ public record WebConfig(
         return tls.isPresent() && tls.get().clientAuth().verifiesCertificate();
     }
 
-    /** Returns whether the node checks passwords or client certificates, or rejects all requests. */
+    /** Returns whether a client without a password, a proxy user or a certificate counts as {@code (anonymous)}. */
+    public boolean requiresLogin() {
+        return !passwords.isEmpty() || !authProxies.isEmpty();
+    }
+
+    /** Returns whether the node checks logins or client certificates, or rejects all requests. */
     public boolean authenticatesClients() {
-        return !passwords.isEmpty() || verifiesClients() || isLocked;
+        return requiresLogin() || verifiesClients() || isLocked;
     }
 
     WebConfig withTls(Optional<Tls> other) {
-        return new WebConfig(other, http2, headers, rateLimit, passwords, warnings, isLocked);
+        return new WebConfig(other, http2, headers, rateLimit, passwords, authProxies, warnings, isLocked);
     }
 
     /**
@@ -126,11 +135,11 @@ public record WebConfig(
      * @param needsNames true if certificates count only with {@code client_allowed_sans}
      */
     WebConfig lockIfOpen(boolean needsNames) {
-        boolean isOpen = passwords.isEmpty()
+        boolean isOpen = !requiresLogin()
                 && tls.filter(each -> each.clientAuth() == ClientAuth.REQUIRE_AND_VERIFY)
                         .filter(each ->
                                 !needsNames || !each.clientAllowedNames().isEmpty())
                         .isEmpty();
-        return new WebConfig(tls, http2, headers, rateLimit, passwords, warnings, isOpen);
+        return new WebConfig(tls, http2, headers, rateLimit, passwords, authProxies, warnings, isOpen);
     }
 }

@@ -119,6 +119,10 @@ public final class WebConfigFile implements Closeable {
             errors.add(
                     SourcePosition.startOf(path),
                     "basic_auth_users has no users any more; restart the node to disable basic auth");
+        } else if (previous.config().requiresLogin() && !config.requiresLogin() && errors.isEmpty()) {
+            errors.add(
+                    SourcePosition.startOf(path),
+                    "auth_proxy_addresses is gone; restart the node to disable authentication");
         }
         if (!errors.isEmpty()) {
             // The file may be an attempt to add the first user, or to restrict client certificates.

@@ -6,6 +6,7 @@ import dev.quorumgate.common.yaml.SourcePosition;
 import dev.quorumgate.common.yaml.YamlFile;
 import dev.quorumgate.common.yaml.YamlMapping;
 import dev.quorumgate.common.yaml.YamlValueFormatter;
+import dev.quorumgate.config.AddressRange;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -44,6 +45,10 @@ record WebConfigReader(ValidationErrors<SourcePosition> errors) {
      */
     private static final int BCRYPT_COST_MAX = 16;
 
+    /** The most hashes of one user. A wrong password is checked against all of them. */
+    private static final int HASHES_MAX = 3;
+
+    private static final String AUTH_PROXIES = "auth_proxy_addresses";
     private static final int BURST_MAX = 1_000_000;
 
     /**
@@ -64,15 +69,26 @@ record WebConfigReader(ValidationErrors<SourcePosition> errors) {
         boolean http2 = http.map(section -> section.readBoolean("http2", true)).orElse(true);
         SortedMap<String, String> headers = http.map(this::readHeaders).orElseGet(TreeMap::new);
         Optional<WebConfig.RateLimit> rateLimit = root.readMapping("rate_limit").flatMap(this::readRateLimit);
-        Map<String, Secret> passwords = root.readMapping("basic_auth_users")
+        Map<String, List<Secret>> passwords = root.readMapping("basic_auth_users")
                 .map(this::readPasswordHashes)
                 .orElse(Map.of());
         if (root.lacksValue("basic_auth_users")) {
             root.reject("basic_auth_users", "expected at least one user; to run without basic auth, remove the key");
         }
+        List<AddressRange> authProxies = root.readScalarList(AUTH_PROXIES).stream()
+                .flatMap(
+                        text -> text
+                                .parse(
+                                        AddressRange::parse,
+                                        "an IP address or a network, such as 10.0.0.5 or 10.1.0.0/16")
+                                .stream())
+                .toList();
+        if (root.lacksValue(AUTH_PROXIES)) {
+            root.reject(AUTH_PROXIES, "expected at least one address; to run without a proxy, remove the key");
+        }
         http.ifPresent(YamlMapping::rejectUnknownKeys);
         root.rejectUnknownKeys();
-        return new WebConfig(tls, http2, headers, rateLimit, passwords, errors.warnings(), false);
+        return new WebConfig(tls, http2, headers, rateLimit, passwords, authProxies, errors.warnings(), false);
     }
 
     private SortedMap<String, String> readHeaders(YamlMapping http) {
@@ -129,28 +145,40 @@ record WebConfigReader(ValidationErrors<SourcePosition> errors) {
                 .filter(burst -> burst <= BURST_MAX);
     }
 
-    private Map<String, Secret> readPasswordHashes(YamlMapping users) {
-        Map<String, Secret> passwords = new HashMap<>();
-        users.readScalarMap().forEach((name, hash) -> {
-            Matcher matcher = BCRYPT.matcher(hash.value());
-            int cost = matcher.matches() ? Integer.parseInt(matcher.group(2)) : 0;
+    private Map<String, List<Secret>> readPasswordHashes(YamlMapping users) {
+        Map<String, List<Secret>> passwords = new HashMap<>();
+        users.readScalarListMap().forEach((name, hashes) -> {
             if (name.isEmpty() || name.contains(":")) {
                 errors.add(users.positionOf(name), "a username must not be empty or contain a colon");
-            } else if (SaltedSha256.isValidHash(hash.value())) {
-                passwords.put(name, new Secret(hash.value()));
-            } else if (cost < BCRYPT_COST_MIN) {
-                errors.add(
-                        hash.position(),
-                        "the value is not a bcrypt hash ($2y$…, $2a$… or $2b$…); 'htpasswd -nBC 10 \"\"' generates one");
-            } else if (cost > BCRYPT_COST_MAX) {
-                errors.add(
-                        hash.position(),
-                        "a bcrypt hash of cost " + cost + " takes too long to check; use a cost of at most "
-                                + BCRYPT_COST_MAX);
+            } else if (hashes.size() > HASHES_MAX) {
+                errors.add(users.positionOf(name), "a user can have at most " + HASHES_MAX + " hashes");
             } else {
-                passwords.put(name, new Secret(matcher.group(1)));
+                passwords.put(
+                        name,
+                        hashes.stream().flatMap(hash -> readHash(hash).stream()).toList());
             }
         });
         return passwords;
+    }
+
+    private Optional<Secret> readHash(YamlMapping.Scalar hash) {
+        if (SaltedSha256.isValidHash(hash.value())) {
+            return Optional.of(new Secret(hash.value()));
+        }
+        Matcher matcher = BCRYPT.matcher(hash.value());
+        int cost = matcher.matches() ? Integer.parseInt(matcher.group(2)) : 0;
+        if (cost < BCRYPT_COST_MIN) {
+            errors.add(
+                    hash.position(),
+                    "the value is not a bcrypt hash ($2y$…, $2a$… or $2b$…); 'htpasswd -nBC 10 \"\"' generates one");
+        } else if (cost > BCRYPT_COST_MAX) {
+            errors.add(
+                    hash.position(),
+                    "a bcrypt hash of cost " + cost + " takes too long to check; use a cost of at most "
+                            + BCRYPT_COST_MAX);
+        } else {
+            return Optional.of(new Secret(matcher.group(1)));
+        }
+        return Optional.empty();
     }
 }

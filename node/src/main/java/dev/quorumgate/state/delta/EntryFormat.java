@@ -517,6 +517,11 @@ public final class EntryFormat {
         return number >= LogFormat.FAIR_SHARES;
     }
 
+    /** Returns whether a rejection names a rule by its file, and escapes its selector. Older entries give its number. */
+    public boolean namesRulesByFile() {
+        return number >= LogFormat.FAIR_SHARES;
+    }
+
     /** Returns the value of {@link StateView#storedFormat} after the entry is applied. */
     public int storedFormat() {
         return number >= LogFormat.FITTING_KEYS ? number : 0;

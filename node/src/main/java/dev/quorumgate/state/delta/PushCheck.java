@@ -53,7 +53,10 @@ public final class PushCheck {
             return new Refusal(Outcome.Cause.LIMIT, limitError);
         }
         Refusal ruleRefusal = delta.rules()
-                .checkLimits(savepoint.rules(), () -> delta.countSeries(Objects.requireNonNull(delta.group(key))));
+                .checkLimits(
+                        savepoint.rules(),
+                        () -> delta.countSeries(Objects.requireNonNull(delta.group(key))),
+                        delta.format().namesRulesByFile());
         return ruleRefusal == null && checksConsistency ? checkConflicts(key) : ruleRefusal;
     }
 

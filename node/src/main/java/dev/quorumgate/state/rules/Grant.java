@@ -27,6 +27,8 @@ public record Grant(String user, GroupSelector selector, List<Permission> permis
     }
 
     public boolean allows(Permission permission) {
-        return permissions.contains(permission) || permissions.contains(Permission.ADMIN);
+        return permissions.contains(permission)
+                || permissions.contains(Permission.ADMIN)
+                || (permission == Permission.SCRAPE && permissions.contains(Permission.READ));
     }
 }

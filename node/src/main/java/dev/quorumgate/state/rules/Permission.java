@@ -9,6 +9,8 @@ public enum Permission {
     DELETE,
     /** Allows scraping, and using the web UI and the query APIs. */
     SCRAPE,
+    /** Implies {@link #SCRAPE}, and also allows reading run output, rejected lines and client addresses. */
+    READ,
     /**
      * Implies all other permissions. If granted for all groups, also allows wiping the data, stopping a node, and
      * reading its status.

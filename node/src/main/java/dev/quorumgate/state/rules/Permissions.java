@@ -188,18 +188,24 @@ public final class Permissions {
 
     /**
      * Returns whether the client may read a group's run output, rejected lines and client addresses. They often contain
-     * secrets, so an anonymous client needs an explicit grant of {@code admin}.
+     * secrets, so {@code push} implies this only for a client with credentials.
      */
     public boolean canReadDetails(GroupingKey key) {
-        return allowsDetails && isAllowed(permissionForDetails(), key);
+        return allowsDetails(permission -> isAllowed(permission, key));
     }
 
     public boolean canReadAllDetails() {
-        return allowsDetails && isAllowedForAll(permissionForDetails());
+        return allowsDetails(this::isAllowedForAll);
     }
 
-    private Permission permissionForDetails() {
-        return userNames.isEmpty() ? Permission.ADMIN : Permission.PUSH;
+    /** Returns whether the client may certainly read the details of every group that the selector can match. */
+    public boolean canReadAllDetails(GroupSelector selector) {
+        return allowsDetails(permission -> isAllowedForAll(permission, selector));
+    }
+
+    private boolean allowsDetails(Predicate<Permission> isGranted) {
+        return allowsDetails
+                && (isGranted.test(Permission.READ) || (!userNames.isEmpty() && isGranted.test(Permission.PUSH)));
     }
 
     /** Returns an error message if the client lacks the permission for the group. */

@@ -67,4 +67,25 @@ public record Rule(
     public boolean hasLimits() {
         return !limits.equals(StoreLimits.UNLIMITED);
     }
+
+    public Rule withSelector(GroupSelector other) {
+        return new Rule(
+                other,
+                expireAfter,
+                keepPushTime,
+                seriesExpiry,
+                schedule,
+                grace,
+                eachGroup,
+                failedWhen,
+                limits,
+                aggregation,
+                resourceLabels,
+                levels,
+                maxDuration,
+                failAfter,
+                lastSuccess,
+                labels,
+                runLabels);
+    }
 }

@@ -1,16 +1,21 @@
 package dev.quorumgate.state.rules;
 
+import dev.quorumgate.state.select.GroupSelector;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
- * Where the rules and the grants of a document were written. Only messages use it.
+ * Where the rules and the grants of a document were written. No setting or permission depends on it.
  *
  * @param rules the line of each rule, or an empty list if the document was stored without them
  * @param access the same for the grants
+ * @param scopes the scope of each file that the {@code scopes} section lists, by file name
  */
-public record SourceLines(List<Line> rules, List<Line> access) {
-    public static final SourceLines UNKNOWN = new SourceLines(List.of(), List.of());
+public record SourceLines(List<Line> rules, List<Line> access, Map<String, GroupSelector> scopes) {
+    public static final SourceLines UNKNOWN = new SourceLines(List.of(), List.of(), Map.of());
 
     /**
      * A line of a rules file.
@@ -31,6 +36,7 @@ public record SourceLines(List<Line> rules, List<Line> access) {
     public SourceLines {
         rules = List.copyOf(rules);
         access = List.copyOf(access);
+        scopes = Collections.unmodifiableMap(new TreeMap<>(scopes));
     }
 
     public Optional<Line> ofRule(int position) {
@@ -41,9 +47,29 @@ public record SourceLines(List<Line> rules, List<Line> access) {
         return access.isEmpty() ? Optional.empty() : Optional.of(access.get(position));
     }
 
-    /** Names a rule by its number and, in a document of several files, by its file and line. */
+    /** Returns the name of a rule's file, or an empty string unless the document has several. */
+    public String fileOfRule(int position) {
+        return ofRule(position).map(Line::file).orElse("");
+    }
+
+    /** Returns a rule's {@code FILE:LINE}, or an empty string unless the document has several files. */
+    public String locateRule(int position) {
+        return ofRule(position).filter(Line::hasFile).map(Line::toString).orElse("");
+    }
+
+    /** Identifies a rule by its file and line if possible, because any other file can change its number. */
+    public String identifyRule(int position) {
+        String location = locateRule(position);
+        return location.isEmpty() ? Integer.toString(position + 1) : location;
+    }
+
     public String nameRule(int position) {
-        return "rule " + (position + 1) + formatSuffix(ofRule(position));
+        return "rule " + identifyRule(position);
+    }
+
+    /** Returns whether a scope keeps a file from matching all groups. */
+    public boolean isRestricted(String file) {
+        return !scopes.getOrDefault(file, GroupSelector.ALL).matchers().isEmpty();
     }
 
     /** Returns {@code " (FILE:LINE)"}, or an empty string unless the document has several files. */

@@ -178,4 +178,9 @@ public final class GroupSelector {
     public String toString() {
         return matchers.stream().map(LabelMatcher::toString).collect(Collectors.joining(",", "{", "}"));
     }
+
+    /** Returns the form without escapes that metric labels have, and the stored reasons of log formats before 14. */
+    public String toUnescapedString() {
+        return matchers.stream().map(LabelMatcher::toUnescapedString).collect(Collectors.joining(",", "{", "}"));
+    }
 }

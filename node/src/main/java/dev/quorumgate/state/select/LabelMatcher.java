@@ -215,9 +215,13 @@ public final class LabelMatcher {
         return hash;
     }
 
-    /** Returns a human-readable form, such as {@code zone=~"eu-.*"}. */
+    /** Returns a form such as {@code zone=~"eu-.*"}, which can be pasted between single quotes in a rules file. */
     @Override
     public String toString() {
+        return (PromQl.formatLabelName(name) + operator.symbol + PromQl.quote(value)).replace("'", "\\x27");
+    }
+
+    String toUnescapedString() {
         return name + operator.symbol + "\"" + value + "\"";
     }
 

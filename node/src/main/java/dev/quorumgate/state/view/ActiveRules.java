@@ -7,6 +7,7 @@ import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.StoreLimits;
+import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.SelectorMatcher;
 import java.time.Duration;
 import java.util.Arrays;
@@ -199,9 +200,11 @@ public record ActiveRules(
     /**
      * Returns a refusal for the first group or series count that has grown beyond a rule's limit, or null if there is
      * none.
+     *
+     * @param namesFiles false to describe a rule as log formats before 14 do
      */
     @SuppressWarnings("ReferenceEquality") // most pushes change no usage
-    public @Nullable Refusal checkLimits(ActiveRules before, LongSupplier seriesOfGroup) {
+    public @Nullable Refusal checkLimits(ActiveRules before, LongSupplier seriesOfGroup, boolean namesFiles) {
         for (int i : usage == before.usage ? List.<Integer>of() : document.limitedRules()) {
             StoreLimits limits = document.list().get(i).limits();
             Usage old = before.usage.get(i);
@@ -213,7 +216,7 @@ public record ActiveRules(
                                 : Outcome.Cause.RULE_LIMIT,
                         Reason.of(
                                 "%s has max_series: %s%s. Store fewer series, or raise the limit",
-                                describeRule(i),
+                                describeRule(i, namesFiles),
                                 limits.series(),
                                 aboutRule(
                                         i,
@@ -225,7 +228,7 @@ public record ActiveRules(
                         Outcome.Cause.RULE_LIMIT,
                         Reason.of(
                                 "%s has max_groups: %s%s. Delete groups, or raise the limit",
-                                describeRule(i),
+                                describeRule(i, namesFiles),
                                 limits.groups(),
                                 aboutRule(i, "; it matches " + old.groups + " already", "")));
             }
@@ -233,9 +236,13 @@ public record ActiveRules(
         return null;
     }
 
-    private Reason describeRule(int position) {
-        String rule = "rule " + (position + 1);
-        return aboutRule(position, rule + " " + document.list().get(position).selector(), "shared " + rule);
+    private Reason describeRule(int position, boolean namesFiles) {
+        GroupSelector selector = document.list().get(position).selector();
+        String rule = namesFiles ? document.lines().nameRule(position) : "rule " + (position + 1);
+        return aboutRule(
+                position,
+                rule + " " + (namesFiles ? selector.toString() : selector.toUnescapedString()),
+                "shared " + rule);
     }
 
     /** A rule's selector and usage reveal information about all groups that it matches. */

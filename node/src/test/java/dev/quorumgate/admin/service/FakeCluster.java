@@ -211,4 +211,9 @@ public class FakeCluster implements ClusterAdmin {
     public CompletableFuture<ClusterView> collectReports() {
         return ClusterView.collect(this, 0, Duration.ofSeconds(1));
     }
+
+    @Override
+    public CompletableFuture<ClusterView> collectOutdatedLogins() {
+        return collectReports();
+    }
 }

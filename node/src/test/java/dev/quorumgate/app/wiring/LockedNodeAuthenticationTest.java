@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 class LockedNodeAuthenticationTest {
     @Test
     void lockedNodeCountsAsAuthenticating() {
-        WebConfig web =
-                new WebConfig(Optional.empty(), true, new TreeMap<>(), Optional.empty(), Map.of(), List.of(), true);
+        WebConfig web = new WebConfig(
+                Optional.empty(), true, new TreeMap<>(), Optional.empty(), Map.of(), List.of(), List.of(), true);
         AuthenticationConfig locked = AuthenticationConfig.fromProto(
                 HostDiagnosticsCollector.toAuthenticationConfig(web).toProto());
         AuthenticationConfig open = HostDiagnosticsCollector.toAuthenticationConfig(WebConfig.NONE);

@@ -94,7 +94,7 @@ class RulesFileSyncTest {
 
     @Test
     void rejectedFileRaisesAlarmAtOnceAndIsRetriedSlowly() {
-        omissions = List.of(new Omission("the access section", "all is open", "write", "access: [...]"));
+        omissions = List.of(new Omission("", "the access section", "all is open", "write", "access: [...]"));
 
         runFor(Duration.ofSeconds(10), "same same same");
         assertThat(sync.findProblem()).get().asString().contains("without the access section", "access: [...]");

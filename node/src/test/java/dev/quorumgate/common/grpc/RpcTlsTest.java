@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.admin.cli.Cli;
+import dev.quorumgate.common.tls.AllowedNames;
 import dev.quorumgate.common.tls.HandshakeFailureLogger;
 import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.common.tls.PemFiles;
@@ -101,6 +102,34 @@ class RpcTlsTest {
                 operatorCa.caCerts(), Optional.of(new MutualTls.KeyPairFiles(alice.certificate(), alice.key()))));
     }
 
+    @Test
+    void sharedCaAdmitsOnlyListedNames() throws IOException {
+        memberCa.issueCertificates(30, "olga", "printer", "n7=n7.gateway.example");
+        MutualTls tls = ReloadingTls.open(
+                        memberCa.pemFiles("n1"), new AllowedNames(List.of("n1", "Olga", "*.gateway.example")))
+                .mutualTls();
+        server.close();
+        server = RpcServer.start(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                Optional.of(new RpcTls(tls, tls)),
+                LocalCallers.EVERYONE,
+                1 << 20,
+                List.of(new StubAdminService().bindService()));
+
+        for (String name : List.of("olga", "n7", "printer")) {
+            ManagedChannel channel = RpcChannels.open(address(), Optional.of(loadTls(memberCa, name)));
+            try {
+                assertThat(catchThrowableOfType(StatusRuntimeException.class, () -> callAdminService(channel)) == null)
+                        .as(name)
+                        .isEqualTo(!name.equals("printer"));
+            } finally {
+                channel.shutdownNow();
+            }
+        }
+        assertThatThrownBy(() -> ReloadingTls.open(memberCa.pemFiles("n2"), new AllowedNames(List.of("n1"))))
+                .hasMessageContaining("is in --cluster.tls-allowed-names");
+    }
+
     private void assertIsOperator(MutualTls client) {
         ManagedChannel channel = RpcChannels.open(address(), Optional.of(client));
         try {
@@ -155,7 +184,7 @@ class RpcTlsTest {
                 .trustManager(loadTls(memberCa, "n2").trustManager())
                 .build();
         server.close();
-        try (ReloadingTls tls = ReloadingTls.open(files)) {
+        try (ReloadingTls tls = ReloadingTls.open(files, AllowedNames.ANY)) {
             tls.startWatching();
             server = RpcServer.start(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -178,7 +207,9 @@ class RpcTlsTest {
 
         assertThat(handshakeFailureReason(Optional.of(loadTls(untrustedCa, "s"))))
                 .hasValueSatisfying(reason -> assertThat(reason)
-                        .contains("the certificate of CN=n1, issued by CN=test authority", "is not signed by a CA"));
+                        .contains(
+                                "the certificate of CN=n1, issued by CN=Quorumgate authority",
+                                "is not signed by a CA"));
     }
 
     @Test
@@ -233,7 +264,7 @@ class RpcTlsTest {
     }
 
     private static MutualTls loadTls(TestCa ca, String name) throws IOException {
-        return ReloadingTls.open(ca.pemFiles(name)).mutualTls();
+        return ReloadingTls.open(ca.pemFiles(name), AllowedNames.ANY).mutualTls();
     }
 
     private static long callPeerService(Channel channel) {

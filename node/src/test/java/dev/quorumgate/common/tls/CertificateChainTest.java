@@ -91,10 +91,20 @@ class CertificateChainTest {
         assertThat(CertificateChain.of(chain, List.of()).certificates()).isEqualTo(chain);
     }
 
+    @Test
+    void foreignCaNeedsListOfNames() throws Exception {
+        PemFiles files = root.writePemFiles(directory, root.issue("n1", 30));
+
+        assertThatThrownBy(() -> ReloadingTls.open(files, AllowedNames.UNSET))
+                .hasMessageContainingAll("did not create the CA", "Set --cluster.tls-allowed-names");
+        ReloadingTls.open(files, new AllowedNames(List.of("n1"))).close();
+    }
+
     @Tag("slow")
     @Test
     void loadsFutureDatedChainOnceValid() throws Exception {
-        try (ReloadingTls tls = ReloadingTls.open(root.writePemFiles(directory, root.issue("old", 30)))) {
+        try (ReloadingTls tls =
+                ReloadingTls.open(root.writePemFiles(directory, root.issue("old", 30)), AllowedNames.ANY)) {
             DatedCertificate early = root.issueValidFrom("early", Instant.now().plusSeconds(4));
             DatedCertificate leaf = early.issue("new", 30);
             root.writePemFiles(directory, leaf, early);
@@ -121,7 +131,7 @@ class CertificateChainTest {
     }
 
     private Instant loadChainExpiry(DatedCertificate... chain) throws Exception {
-        try (ReloadingTls tls = ReloadingTls.open(root.writePemFiles(directory, chain))) {
+        try (ReloadingTls tls = ReloadingTls.open(root.writePemFiles(directory, chain), AllowedNames.ANY)) {
             return tls.expiry();
         }
     }

@@ -32,7 +32,7 @@ class ReloadingTlsTest {
 
     @Test
     void matchesHostsAgainstSubjectAlternativeNames() throws IOException {
-        ReloadingTls tls = ReloadingTls.open(ca.pemFiles("n1"));
+        ReloadingTls tls = ReloadingTls.open(ca.pemFiles("n1"), AllowedNames.ANY);
 
         assertThat(tls.isValidForHost("h1.example")).isTrue();
         assertThat(tls.isValidForHost("H1.Example")).isTrue();
@@ -52,22 +52,23 @@ class ReloadingTlsTest {
         PemFiles mismatchedKey =
                 new PemFiles(ca.pemFiles("n1").certificate(), ca.pemFiles("n2").key(), ca.caCerts());
 
-        assertThatThrownBy(() -> ReloadingTls.open(ca.pemFiles("expired")))
+        assertThatThrownBy(() -> ReloadingTls.open(ca.pemFiles("expired"), AllowedNames.ANY))
                 .isInstanceOf(IOException.class)
                 .hasMessageMatching(
                         "file '.*expired.crt' would be rejected by all other nodes: the certificate of CN=expired expired on \\S+");
-        assertThatThrownBy(() -> ReloadingTls.open(untrusted))
-                .hasMessageContaining("the certificate of CN=n1, issued by CN=test authority ")
+        assertThatThrownBy(() -> ReloadingTls.open(untrusted, AllowedNames.ANY))
+                .hasMessageContaining("the certificate of CN=n1, issued by CN=Quorumgate authority ")
                 .hasMessageContaining(", is not signed by a CA in '" + ca.caCerts() + "'");
-        assertThatThrownBy(() -> ReloadingTls.open(mismatchedKey))
+        assertThatThrownBy(() -> ReloadingTls.open(mismatchedKey, AllowedNames.ANY))
                 .hasMessageContaining("the private key does not belong to the certificate for CN=n1");
-        assertThatThrownBy(() -> ReloadingTls.open(ca.pemFiles("n9"))).hasMessageContaining("n9.crt' does not exist");
+        assertThatThrownBy(() -> ReloadingTls.open(ca.pemFiles("n9"), AllowedNames.ANY))
+                .hasMessageContaining("n9.crt' does not exist");
     }
 
     @Test
     void loadsNewFilesOnceTheyStopChanging() throws IOException {
         PemFiles files = ca.pemFiles("n1");
-        ReloadingTls tls = ReloadingTls.open(files);
+        ReloadingTls tls = ReloadingTls.open(files, AllowedNames.ANY);
         X509Certificate before = tls.certificate();
 
         ca.issueCertificates(30, "n1");
@@ -81,7 +82,7 @@ class ReloadingTlsTest {
 
     @Test
     void rejectsRenewedCertificateThatLacksAdvertisedHost() throws IOException {
-        ReloadingTls tls = ReloadingTls.open(ca.pemFiles("n1"));
+        ReloadingTls tls = ReloadingTls.open(ca.pemFiles("n1"), AllowedNames.ANY);
         tls.keepValidForHost("h1.example");
 
         ca.issueCertificates(30, "n1=other.example");
@@ -98,7 +99,7 @@ class ReloadingTlsTest {
     /** Startup only warns about such a certificate, which is enough for a single node. */
     @Test
     void renewsCertificateThatNeverHadAdvertisedHost() throws IOException {
-        ReloadingTls tls = ReloadingTls.open(ca.pemFiles("n1"));
+        ReloadingTls tls = ReloadingTls.open(ca.pemFiles("n1"), AllowedNames.ANY);
         tls.keepValidForHost("unlisted.example");
 
         ca.issueCertificates(30, "n1=other.example");
@@ -110,7 +111,7 @@ class ReloadingTlsTest {
     @Test
     void keepsOldCertificateWhileNewFilesAreInvalid() throws IOException {
         PemFiles files = ca.pemFiles("n1");
-        ReloadingTls tls = ReloadingTls.open(files);
+        ReloadingTls tls = ReloadingTls.open(files, AllowedNames.ANY);
         X509Certificate before = tls.certificate();
 
         copy(ca.pemFiles("n2").certificate(), files.certificate());
@@ -128,7 +129,7 @@ class ReloadingTlsTest {
     @Test
     void trustsAddedCaAfterReload() throws Exception {
         PemFiles files = ca.pemFiles("n1");
-        ReloadingTls tls = ReloadingTls.open(files);
+        ReloadingTls tls = ReloadingTls.open(files, AllowedNames.ANY);
         X509Certificate[] untrustedChain = {
             Pem.parseCertificates(Files.readString(otherCa.pemFiles("n3").certificate()))
                     .get(0)
@@ -149,7 +150,7 @@ class ReloadingTlsTest {
     /** A handshake requests the certificate and then the key. A reload in between must not mix two key pairs. */
     @Test
     void reloadKeepsKeyPairOfHandshakeInProgress() throws IOException {
-        ReloadingTls tls = ReloadingTls.open(ca.pemFiles("n1"));
+        ReloadingTls tls = ReloadingTls.open(ca.pemFiles("n1"), AllowedNames.ANY);
         MutualTls managers = tls.mutualTls();
         String oldAlias = managers.keyManager().chooseEngineServerAlias("EC", null, null);
         X509Certificate before = tls.certificate();

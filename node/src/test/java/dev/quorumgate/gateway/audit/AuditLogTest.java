@@ -78,6 +78,7 @@ class AuditLogTest {
         Client client = new Client(
                 true,
                 List.of(),
+                false,
                 ACTOR,
                 RequestLine.NONE,
                 Optional.empty(),

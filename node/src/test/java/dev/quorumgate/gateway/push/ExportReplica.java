@@ -89,6 +89,7 @@ public final class ExportReplica implements StateReader {
         Client client = new Client(
                 false,
                 List.of(),
+                false,
                 Actor.of(List.of(), "host:1"),
                 RequestLine.NONE,
                 Optional.empty(),

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class AccessUserCheckTest {
     private static final AuthenticationConfig NO_AUTH =
-            new AuthenticationConfig(List.of(), false, false, false, false, false);
+            new AuthenticationConfig(List.of(), Map.of(), false, false, false, false, false, false);
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
@@ -77,6 +77,8 @@ class AccessUserCheckTest {
     private static AuthenticationConfig authConfig(@Nullable String basicAuthUsers, String certificates) {
         return new AuthenticationConfig(
                 splitWords(basicAuthUsers),
+                Map.of(),
+                false,
                 !certificates.equals("none"),
                 certificates.equals("verified"),
                 false,

@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,6 +31,8 @@ class AuthenticationConfigTest {
     private static AuthenticationConfig parse(String kind) {
         AuthenticationConfig config = new AuthenticationConfig(
                 kind.equals("passwords") ? List.of("etl") : List.of(),
+                Map.of(),
+                false,
                 kind.contains("verified"),
                 kind.startsWith("verified"),
                 kind.endsWith("optional"),

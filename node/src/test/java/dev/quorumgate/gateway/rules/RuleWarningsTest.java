@@ -22,7 +22,10 @@ class RuleWarningsTest {
         assertThat(RuleWarnings.find(
                         Rules.NONE,
                         RulesParser.parse(yaml),
-                        Map.of("n1", new AuthenticationConfig(List.of(), false, false, false, false, false))))
+                        Map.of(
+                                "n1",
+                                new AuthenticationConfig(
+                                        List.of(), Map.of(), false, false, false, false, false, false))))
                 .singleElement()
                 .asString()
                 .contains(warning);
@@ -93,7 +96,7 @@ class RuleWarningsTest {
     void warnsOnceToCheckCertificateUserNames() throws InvalidRulesException {
         Rules rules = RulesParser.parse("access: [{user: a, may: admin}]");
         Map<String, AuthenticationConfig> authConfigs =
-                Map.of("n1", new AuthenticationConfig(List.of(), true, true, false, false, false));
+                Map.of("n1", new AuthenticationConfig(List.of(), Map.of(), false, true, true, false, false, false));
 
         assertThat(RuleWarnings.find(Rules.NONE, rules, authConfigs))
                 .singleElement()

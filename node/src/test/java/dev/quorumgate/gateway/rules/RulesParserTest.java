@@ -19,7 +19,7 @@ class RulesParserTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             ``                                             | 1:1: the file is empty
-            rule: []                                       | 1:1: 'rule' is unknown; expected one of [rules, access]
+            rule: []                                       | 1:1: 'rule' is unknown; expected one of [rules, access, scopes]
             access:                                        | 1:1: access: the value is missing
             access: []                                     | 1:1: access: expected at least one user
             rules: [x]                                     | 1:9: rules: expected a mapping
@@ -47,7 +47,7 @@ class RulesParserTest {
             rules: [{match: '{}', run_labels: 'run_*'}]    | 1:35: run_labels: expected the name of a grouping label
             rules: [{match: '{}', run_labels: }]           | 1:23: run_labels: the value is missing
             access: [{user: a, match: '', may: push}]      | 1:20: match: the value is missing
-            access: [{user: a, may: [psh]}]                | 1:26: may: expected one of [push, delete, scrape, admin], got 'psh'
+            access: [{user: a, may: [psh]}]                | 1:26: may: expected one of [push, delete, scrape, read, admin], got 'psh'
             access: [{user: *}]                            | 1:18: this is not valid YAML: a value that starts with *
             access: [{match: '{}', aggregate: true}]       | 1:11: match: this rule is under 'access:'
             {rules: [], rules: []}                         | 1:13: 'rules' is a duplicate of line 1; merge the two

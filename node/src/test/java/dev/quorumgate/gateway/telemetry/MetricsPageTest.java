@@ -13,9 +13,11 @@ import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.cluster.reports.MemberReports;
 import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
+import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;
 import dev.quorumgate.proto.admin.NodeReport.Follower;
 import dev.quorumgate.state.command.TableQuota;
+import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.StoreLimits;
 import dev.quorumgate.storage.directory.NodeId;
 import java.io.IOException;
@@ -103,7 +105,8 @@ class MetricsPageTest {
             registerClusterMetrics(metrics);
             metrics.recordRequest(200, "push", "put");
             metrics.observePush("put", 1, 1);
-            metrics.recordAnonymousPush("a");
+            metrics.outdatedLogins().recordPush(Grant.ANONYMOUS, GroupingKey.ofJob("a"));
+            metrics.outdatedLogins().recordRequest("a");
             return Stream.concat(
                             metrics.collect().stream(),
                             Stream.of(metrics.buildStalenessGauge(false), metrics.buildWebInfoGauge("/")))

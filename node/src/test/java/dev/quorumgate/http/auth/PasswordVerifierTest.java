@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Verifies that password checks are cheap for legitimate users, and that password guessing has a bounded cost. */
 class PasswordVerifierTest {
     private static final String HASH = "$2y$07$" + "a".repeat(53);
-    private static final Map<String, Secret> USERS = Map.of("alice", new Secret(HASH));
+    private static final Map<String, List<Secret>> USERS = Map.of("alice", List.of(new Secret(HASH)));
 
     private final List<String> comparedHashes = new CopyOnWriteArrayList<>();
     private volatile CountDownLatch hashLatch = new CountDownLatch(0);
@@ -57,11 +57,23 @@ class PasswordVerifierTest {
     }
 
     @Test
+    void wrongGuessTakesAsLongForEveryNameDuringRotation() throws Exception {
+        Map<String, List<Secret>> users =
+                Map.of("alice", List.of(new Secret(HASH)), "bob", List.of(new Secret(HASH), new Secret(HASH)));
+        for (String name : List.of("alice", "bob", "unknown")) {
+            comparedHashes.clear();
+            assertThat(verifier.verify(users, credentials(name, "wrong"), "").get())
+                    .isEqualTo(PasswordVerifier.Result.WRONG);
+            assertThat(comparedHashes).as(name).hasSize(2);
+        }
+    }
+
+    @Test
     void rechecksPasswordWhenHashChanges() throws Exception {
         assertThat(check("alice", "right").get()).isEqualTo(PasswordVerifier.Result.RIGHT);
         String newHash = "$2y$07$" + "b".repeat(53);
 
-        verifier.verify(Map.of("alice", new Secret(newHash)), credentials("alice", "right"), "10.0.0.1")
+        verifier.verify(Map.of("alice", List.of(new Secret(newHash))), credentials("alice", "right"), "10.0.0.1")
                 .get();
 
         assertThat(comparedHashes).containsExactly(HASH, newHash);
@@ -124,7 +136,8 @@ class PasswordVerifierTest {
 
     @Test
     void guessesForOneUserDoNotLockOutOtherUsers() throws Exception {
-        Map<String, Secret> users = Map.of("alice", new Secret(HASH), "bob", new Secret("$2y$07$" + "b".repeat(53)));
+        Map<String, List<Secret>> users =
+                Map.of("alice", List.of(new Secret(HASH)), "bob", List.of(new Secret("$2y$07$" + "b".repeat(53))));
         hashLatch = new CountDownLatch(1);
         List<CompletableFuture<PasswordVerifier.Result>> guesses = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
@@ -164,10 +177,10 @@ class PasswordVerifierTest {
 
     @Test
     void verifiesSaltedSha256HashesFromHelmChart() throws Exception {
-        Map<String, Secret> users = Map.of(
+        Map<String, List<Secret>> users = Map.of(
                 "alice",
-                new Secret(
-                        "$sha256$0123456789abcdef$e9eee5c51ad6fe0bf06b792c1c2181bad8c087b2b5ec9dc15564702e68d40b41"));
+                List.of(new Secret(
+                        "$sha256$0123456789abcdef$e9eee5c51ad6fe0bf06b792c1c2181bad8c087b2b5ec9dc15564702e68d40b41")));
         try (PasswordVerifier realVerifier = new PasswordVerifier()) {
             assertThat(realVerifier
                             .verify(users, credentials("alice", "right"), "")

@@ -8,10 +8,10 @@ import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.SampleReport;
-import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.http.Reply;
 import dev.quorumgate.http.SharedServer;
 import dev.quorumgate.http.TestServer;
+import dev.quorumgate.state.select.PromQl;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -185,7 +185,7 @@ class PagesTest extends SharedServer {
                 list.replaceFirst("(?s).*href=\"(group\\?[^\"]*)\".*", "$1").replace("&amp;", "&");
         String group = server.get("/" + query).text();
         String searchPage =
-                server.get("/groups?q=" + urlEncode(SearchQuery.quote(hostile))).text();
+                server.get("/groups?q=" + urlEncode(PromQl.quote(hostile))).text();
 
         for (String page : List.of(list, group, searchPage)) {
             assertThat(page)
@@ -195,7 +195,7 @@ class PagesTest extends SharedServer {
         }
         assertThat(unescapeHtml(group)).contains("<p class=\"help\">" + hostile + "</p>");
         assertThat(unescapeHtml(searchPage.replaceFirst("(?s).* type=\"search\" value=\"([^\"]*)\".*", "$1")))
-                .isEqualTo(SearchQuery.quote(hostile));
+                .isEqualTo(PromQl.quote(hostile));
     }
 
     private static String unescapeHtml(String html) {
@@ -299,7 +299,7 @@ class PagesTest extends SharedServer {
 
         String page = server.get("/group?job=a").text();
 
-        assertThat(page).contains(">4711<", ">4712<", ">4713<", "not shown; see the exposition text");
+        assertThat(page).contains(">4711<", ">4712<", ">4713<", "__metric=");
         for (int f = 0; f < families; f++) {
             assertThat(page).containsPattern(">" + (9000 + f) + "(<| observations)");
         }
@@ -585,6 +585,7 @@ class PagesTest extends SharedServer {
                 "/groups",
                 "/refused",
                 "/trash",
+                "/credentials",
                 "/docs",
                 "/cluster",
                 "/status",

@@ -145,8 +145,8 @@ class TeamRulesTest {
         write("30-late.yml", "rules:\n  - {match: '{job=\"pay-audit\"}', expected_every: 1d, labels: {team: a, x: y}}");
         assertThat(scene.runCli("rules", "diff", directory.toString()).err())
                 .contains(
-                        "expected_every of rule 304 (30-late.yml:2) never applies, because rule 2 (10-payments.yml:4)",
-                        "label team of rule 304")
+                        "expected_every of rule 30-late.yml:2 never applies, because rule 10-payments.yml:4",
+                        "label team of rule 30-late.yml:2")
                 .doesNotContain("label x");
 
         write("30-late.yml", "rules:\n  - {match: '{}', expire: 1d}");

@@ -3,13 +3,16 @@ package dev.quorumgate.admin.cli.doctor;
 import dev.quorumgate.gateway.rules.AccessUserCheck;
 import dev.quorumgate.gateway.rules.AuthenticationConfig;
 import dev.quorumgate.proto.admin.DiagnoseReply;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** Checks that the users in the access rules can authenticate, and that all members have the same users. */
+/** Checks that the users in the access rules can authenticate, and that all members have the same users and hashes. */
 final class AccessCheck {
     private static final String ACCESS = "access";
 
@@ -33,14 +36,51 @@ final class AccessCheck {
         if (authByMember.isEmpty()) {
             return;
         }
+        boolean isUniform = checkHashes(authByMember, findings);
         replies.stream()
                 .max(Comparator.comparingLong(reply -> reply.getReport().getAppliedIndex()))
-                .ifPresent(
-                        newest -> checkUsers(new AccessUserCheck(newest.getAccessUsersList()), authByMember, findings));
+                .ifPresent(newest -> checkUsers(
+                        new AccessUserCheck(newest.getAccessUsersList()), authByMember, isUniform, findings));
+    }
+
+    /** Compares the users and hashes of the members that have passwords, and returns whether they are the same. */
+    private static boolean checkHashes(Map<String, AuthenticationConfig> authByMember, Findings findings) {
+        Map<Map<String, Integer>, List<String>> membersByDigests = new LinkedHashMap<>();
+        authByMember.forEach((member, auth) -> {
+            if (!auth.hashDigests().isEmpty()) {
+                membersByDigests
+                        .computeIfAbsent(auth.hashDigests(), any -> new ArrayList<>())
+                        .add(member);
+            }
+        });
+        long differing = membersByDigests.keySet().stream()
+                .flatMap(digests -> digests.keySet().stream())
+                .distinct()
+                .filter(user -> membersByDigests.keySet().stream()
+                                .map(digests -> Optional.ofNullable(digests.get(user)))
+                                .distinct()
+                                .count()
+                        > 1)
+                .count();
+        if (differing > 0) {
+            findings.addWarning(
+                    ACCESS,
+                    "cluster",
+                    "the password hashes of " + differing + (differing == 1 ? " user" : " users") + " differ between "
+                            + membersByDigests.values().stream()
+                                    .map(members -> "(" + String.join(", ", members) + ")")
+                                    .collect(Collectors.joining(" and "))
+                            + ", so a password may get 401 from some members",
+                    "copy the same basic_auth_users to the --web.config.file of all members");
+        }
+        return differing == 0;
     }
 
     private static void checkUsers(
-            AccessUserCheck userCheck, Map<String, AuthenticationConfig> authByMember, Findings findings) {
+            AccessUserCheck userCheck,
+            Map<String, AuthenticationConfig> authByMember,
+            boolean hasUniformHashes,
+            Findings findings) {
         List<AccessUserCheck.Problem> problems = userCheck.findProblems(authByMember);
         for (AccessUserCheck.Problem problem : problems) {
             String location = String.join(", ", problem.members());
@@ -68,7 +108,7 @@ final class AccessCheck {
                                     ? ""
                                     : "; a member without users serves all groups to everybody"),
                     "give all nodes the same users and the same client_auth_type in --web.config.file");
-        } else {
+        } else if (hasUniformHashes) {
             findings.addOk(
                     ACCESS, "cluster", summary + (userCheck.users().isEmpty() ? "; there are no access rules" : ""));
         }

@@ -1,6 +1,6 @@
 package dev.quorumgate.admin.cli.group;
 
-import dev.quorumgate.gateway.query.SearchQuery;
+import dev.quorumgate.state.select.PromQl;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -48,7 +48,7 @@ final class JobTargetOptions {
         return labels.isEmpty()
                 ? check
                 : Optional.of(labels.entrySet().stream()
-                        .map(label -> SearchQuery.quote(label.getKey()) + "=" + SearchQuery.quote(label.getValue()))
+                        .map(label -> PromQl.quote(label.getKey()) + "=" + PromQl.quote(label.getValue()))
                         .collect(Collectors.joining(",")));
     }
 }

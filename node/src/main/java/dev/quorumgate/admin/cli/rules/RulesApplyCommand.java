@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
         description = {
             "Replace all rules of the cluster, and show which groups are affected.",
             "To add or change a single rule, use 'rules edit'.",
-            "Rules that omit the access section or the aggregation of stored totals, or that lock clients out, need"
-                    + " --yes; without it, nothing changes, and the exit code is 6.",
+            "Rules that omit the access section or the aggregation of stored totals, that lock clients out, or that change"
+                    + " the groups of another file, need --yes; without it, nothing changes, and the exit code is 6.",
             "In an interactive terminal, the command asks about omissions instead, and before it stops aggregating"
                     + " stored totals or expires stored metrics."
         })
@@ -27,7 +27,8 @@ public final class RulesApplyCommand extends RulesFileCommand {
 
     @Option(
             names = "--yes",
-            description = "Apply the rules without asking, even if they omit a protection or lock clients out.")
+            description =
+                    "Apply the rules without asking, even if they omit a protection, lock clients out, or change the groups of another file.")
     private boolean assumeYes;
 
     @Override
@@ -72,7 +73,7 @@ public final class RulesApplyCommand extends RulesFileCommand {
         }
         printConfirmedResult(
                 sendRules(
-                        file(), request.setDryRun(false).setConfirmOmissions(preview.getOmissionsCount() > 0), version),
+                        file(), request.setDryRun(false).setConfirmOmissions(hasOmissionOrTakeover(preview)), version),
                 text);
         return ExitCode.DONE;
     }

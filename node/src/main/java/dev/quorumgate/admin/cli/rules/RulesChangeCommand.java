@@ -80,6 +80,9 @@ abstract class RulesChangeCommand extends ClusterCommand {
         if (preview.getOmissionsCount() > 0) {
             risks.add("omit " + String.join(", ", preview.getOmissionsList()));
         }
+        if (preview.getTakeoversCount() > 0) {
+            risks.add("let " + String.join(", ", preview.getTakeoversList()) + " change the groups of other files");
+        }
         for (ApplyRulesReply.Effect effect : preview.getEffectsList()) {
             String groups = CliMessages.formatGroupCount(effect.getGroups());
             switch (effect.getGroups() > 0 ? effect.getKind() : "") {
@@ -94,7 +97,11 @@ abstract class RulesChangeCommand extends ClusterCommand {
 
     /** Returns whether a script must confirm the change. */
     static boolean needsYesFlag(ApplyRulesReply preview) {
-        return preview.getNeedsConfirmation() || preview.getOmissionsCount() > 0;
+        return preview.getNeedsConfirmation() || hasOmissionOrTakeover(preview);
+    }
+
+    static boolean hasOmissionOrTakeover(ApplyRulesReply preview) {
+        return preview.getOmissionsCount() > 0 || preview.getTakeoversCount() > 0;
     }
 
     /** Prints the rules diff and its effects to stderr, and asks the user whether to apply the change. */

@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
 public final class RulesEditCommand extends RulesChangeCommand {
     @Option(
             names = "--yes",
-            description = "Apply the rules without asking, even if they omit a protection or lock clients out.")
+            description =
+                    "Apply the rules without asking, even if they omit a protection, lock clients out, or change the groups of another file.")
     private boolean assumeYes;
 
     @Override
@@ -83,7 +84,7 @@ public final class RulesEditCommand extends RulesChangeCommand {
             return ExitCode.REFUSED;
         }
         ApplyRulesReply reply = sendRules(
-                draft.path(), request.setDryRun(false).setConfirmOmissions(preview.getOmissionsCount() > 0), version);
+                draft.path(), request.setDryRun(false).setConfirmOmissions(hasOmissionOrTakeover(preview)), version);
         draft.markApplied(text);
         if (prompt.isPresent()) {
             printConfirmedResult(reply, text);

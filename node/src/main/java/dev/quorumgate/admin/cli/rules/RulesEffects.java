@@ -6,6 +6,7 @@ import dev.quorumgate.proto.admin.ApplyRulesReply;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Builds the tables that show which groups a rules document matches and affects. */
 final class RulesEffects {
@@ -49,9 +50,15 @@ final class RulesEffects {
         }
         Report.Section schedules =
                 report.addSection("schedules").addNumberColumn("rule").addColumn("next_run");
+        if (hasFiles) {
+            schedules.addColumn("source");
+        }
         for (int i : listed) {
-            for (String time : reply.getRules(i).getNextRunsList()) {
-                schedules.addRow(Cell.of(i + 1), Cell.of(time));
+            ApplyRulesReply.Match rule = reply.getRules(i);
+            for (String time : rule.getNextRunsList()) {
+                schedules.addRow(Stream.of(Cell.of(i + 1), Cell.of(time), Cell.of(rule.getSource()))
+                        .limit(hasFiles ? 3 : 2)
+                        .toArray(Cell[]::new));
             }
         }
         Report.Section effects = report.addSection("effects")
@@ -81,6 +88,7 @@ final class RulesEffects {
             case "at_limit" -> "the group stays, but its rule rejects more groups or series";
             case "starts_adding" -> "pushes are added to the stored values";
             case "stops_adding" -> "the next push replaces the totals";
+            case "taken_over" -> "a file changes settings of the group, although another file has rules for it";
             case "loses_series" -> "some series expire immediately";
             default -> "";
         };

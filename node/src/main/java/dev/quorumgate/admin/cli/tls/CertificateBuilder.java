@@ -2,6 +2,7 @@ package dev.quorumgate.admin.cli.tls;
 
 import dev.quorumgate.admin.cli.base.CliException;
 import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.common.tls.AllowedNames;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -60,7 +61,7 @@ final class CertificateBuilder {
      * certificate.
      */
     static X509Certificate buildCa(KeyPair keys, Instant notAfter) throws IOException, GeneralSecurityException {
-        X500Name name = toX500Name("Quorumgate authority " + HexFormat.of().toHexDigits(RANDOM.nextInt()));
+        X500Name name = toX500Name(AllowedNames.OWN_CA_PREFIX + HexFormat.of().toHexDigits(RANDOM.nextInt()));
         return sign(
                 newBuilder(name, name, keys.getPublic(), notAfter)
                         .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))

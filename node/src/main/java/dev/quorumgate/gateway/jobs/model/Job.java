@@ -161,6 +161,7 @@ public record Job(
      *
      * @param sinceSeconds when the schedule took effect, in Unix seconds, or 0 if it has always applied
      * @param ruleNumber the number of the rule that sets the schedule, if any
+     * @param ruleName that rule's name for people
      * @param graceOrigin where the grace period was set, or empty for the default
      * @param isExplainedByFailure true if a failure explains why the run is missing
      */
@@ -171,6 +172,7 @@ public record Job(
             long sinceSeconds,
             Origin origin,
             Optional<Integer> ruleNumber,
+            Optional<String> ruleName,
             Optional<Origin> graceOrigin,
             boolean isExplainedByFailure) {
         /** Returns where the schedule comes from: {@code learned}, {@code expected_every} or {@code schedule}. */

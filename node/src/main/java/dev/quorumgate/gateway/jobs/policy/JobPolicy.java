@@ -5,6 +5,7 @@ import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.schedule.Schedule;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.JobSettings;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.ScheduleSpec;
 import java.time.Duration;
 import java.util.Collections;
@@ -58,6 +59,11 @@ public record JobPolicy(
                         : ParsedSchedule.of(spec))
                 .orElse(ParsedSchedule.NONE);
         return new JobPolicy(scheduleKey, ruleSettings, pingSettings, parsed.schedule, parsed.interval);
+    }
+
+    /** Names the rule that sets the schedule, if any. */
+    public Optional<String> nameScheduleRule(Rules rules) {
+        return scheduleKey.ruleNumber.map(number -> rules.lines().nameRule(number - 1));
     }
 
     public Job.Origin scheduleOrigin() {

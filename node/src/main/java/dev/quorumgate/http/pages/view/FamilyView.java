@@ -1,5 +1,6 @@
 package dev.quorumgate.http.pages.view;
 
+import dev.quorumgate.gateway.query.SeriesFocus;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.metrics.model.MetricCursor;
@@ -11,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * The view model of one metric family in a group.
@@ -43,14 +45,22 @@ public record FamilyView(
      *
      * @param linesMax the number of table lines available, which the last series may exceed
      */
-    static FamilyView of(StateView view, GroupFamily groupFamily, GroupingKey key, int linesMax) {
+    static FamilyView of(StateView view, GroupFamily groupFamily, GroupingKey key, SeriesFocus focus, int linesMax) {
         MetricFamily family = groupFamily.family();
         List<SeriesView> series = new ArrayList<>();
         int remainingLines = linesMax;
-        for (MetricCursor metric = family.cursor(); remainingLines > 0 && metric.nextMetric(); ) {
-            SeriesView seriesView = SeriesView.of(family.type(), withoutGroupingLabels(metric.labels(), key), metric);
-            series.add(seriesView);
-            remainingLines -= seriesView.lineCount();
+        int[] ranks = focus.rankSeries(family);
+        int position = 0;
+        for (int rank = IntStream.of(ranks).max().orElse(0); rank >= 0; rank--) {
+            MetricCursor metric = family.cursor();
+            for (int i = 0; remainingLines > 0 && metric.nextMetric(); i++) {
+                if (ranks[i] == rank && position++ >= focus.offset()) {
+                    SeriesView seriesView =
+                            SeriesView.of(family.type(), withoutGroupingLabels(metric.labels(), key), metric);
+                    series.add(seriesView);
+                    remainingLines -= seriesView.lineCount();
+                }
+            }
         }
         return fromSeries(view, groupFamily, key, series);
     }
@@ -174,7 +184,8 @@ public record FamilyView(
                         each.exactValue().isEmpty() && each.distribution().isEmpty());
     }
 
-    public int omittedSeriesCount() {
-        return seriesCount - series.size();
+    /** Returns the number of series after those displayed, if the page has skipped the given number. */
+    public int countRemainingSeries(int offset) {
+        return Math.max(0, seriesCount - offset - series.size());
     }
 }

@@ -1,6 +1,7 @@
 package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.gateway.query.GroupPath;
+import dev.quorumgate.gateway.query.SeriesFocus;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
@@ -48,6 +49,18 @@ public record GroupLinks(String query, Optional<String> path) {
 
     public String pageUrl() {
         return "group?" + query;
+    }
+
+    /** Returns the URL of the page that begins with the series that contain the words. */
+    public String searchUrl(List<String> words) {
+        return metricUrl(words, "", 0);
+    }
+
+    /** Returns the URL of the page with only one metric, from the given series on. */
+    public String metricUrl(List<String> words, String metric, int firstSeries) {
+        return pageUrl()
+                + Links.buildUrl("", new SeriesFocus(words, metric, firstSeries).toParameters())
+                        .replace('?', '&');
     }
 
     public String textFormatUrl() {

@@ -2,6 +2,7 @@ package dev.quorumgate.http.pages.view;
 
 import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
+import dev.quorumgate.gateway.query.SeriesFocus;
 import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.metrics.format.ByteBuilder;
@@ -17,7 +18,10 @@ import dev.quorumgate.state.view.StateView;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -31,6 +35,7 @@ import java.util.stream.Stream;
  * @param lastSource the host that last replaced the group, or an empty string if unknown or hidden
  * @param otherHost a second host that keeps replacing the group, if any; an empty string if it is hidden
  * @param families the families to display
+ * @param matchCount the number of leading families that the focus has selected
  * @param text the group in the Prometheus text format, possibly truncated
  * @param isTextComplete true if {@code text} contains all families
  */
@@ -43,6 +48,8 @@ public record GroupView(
         String lastSource,
         Optional<String> otherHost,
         List<FamilyView> families,
+        SeriesFocus focus,
+        int matchCount,
         String text,
         boolean isTextComplete) {
     /** The maximum number of families on the page. */
@@ -58,10 +65,16 @@ public record GroupView(
     /** The maximum size of the exposition text on the page. */
     private static final int TEXT_BYTES_MAX = 16 << 10;
 
-    static GroupView of(StateView view, Group group, JobEvaluator evaluator, NameRules nameRules) {
+    static GroupView of(StateView view, Group group, JobEvaluator evaluator, SeriesFocus focus, NameRules nameRules) {
         List<GroupFamily> groupFamilies = group.families().toList();
-        List<FamilyView> families =
-                buildFamilies(view, group, groupFamilies.subList(0, Math.min(groupFamilies.size(), FAMILIES_MAX)));
+        Map<String, Integer> ranks = new HashMap<>();
+        List<GroupFamily> shown = groupFamilies.stream()
+                .filter(family -> focus.metric().isEmpty() || family.name().equals(focus.metric()))
+                .sorted(Comparator.comparingInt(
+                        family -> -ranks.computeIfAbsent(family.name(), any -> focus.rank(family.family()))))
+                .limit(FAMILIES_MAX)
+                .toList();
+        List<FamilyView> families = buildFamilies(view, group, shown, focus);
         ByteBuilder text = new ByteBuilder(TEXT_BYTES_MAX);
         boolean isComplete = appendFamiliesAsText(text, groupFamilies, TEXT_BYTES_MAX);
         Redactor redactor = evaluator.redactor();
@@ -78,11 +91,15 @@ public record GroupView(
                 evaluator.findMissedRunTime(group),
                 Stream.of(PushTimeGauges.PUSH_TIME, PushTimeGauges.FAILURE_TIME)
                         .flatMap(timeFamily -> view.family(group.key(), timeFamily.name()).stream())
-                        .map(timeFamily -> FamilyView.of(view, timeFamily, group.key(), 1))
+                        .map(timeFamily -> FamilyView.of(view, timeFamily, group.key(), SeriesFocus.NONE, 1))
                         .toList(),
                 redactor.redactAddress(group.key(), group.sources().lastHost()),
                 group.sources().competingHost().map(host -> redactor.redactAddress(group.key(), host)),
                 families,
+                focus,
+                (int) shown.stream()
+                        .filter(family -> !focus.metric().isEmpty() || focus.rank(family.family()) > 0)
+                        .count(),
                 new String(text.array(), 0, text.length(), StandardCharsets.UTF_8),
                 isComplete);
     }
@@ -91,7 +108,8 @@ public record GroupView(
      * Shares the page's lines among the families, so that large families cannot hide small ones. A histogram or summary
      * may exceed its share to complete a series, but only at the expense of later histograms and summaries.
      */
-    private static List<FamilyView> buildFamilies(StateView view, Group group, List<GroupFamily> groupFamilies) {
+    private static List<FamilyView> buildFamilies(
+            StateView view, Group group, List<GroupFamily> groupFamilies, SeriesFocus focus) {
         int share = findLinesPerFamily(groupFamilies.stream()
                 .mapToLong(family -> FamilyView.estimateLineCount(family.family()))
                 .toArray());
@@ -104,9 +122,10 @@ public record GroupView(
         List<FamilyView> families = new ArrayList<>();
         for (GroupFamily groupFamily : groupFamilies) {
             if (groupFamily.metadata().type().isScalar()) {
-                families.add(FamilyView.of(view, groupFamily, group.key(), share));
+                families.add(FamilyView.of(view, groupFamily, group.key(), focus, share));
             } else if (distributionLines > 0) {
-                FamilyView family = FamilyView.of(view, groupFamily, group.key(), Math.min(distributionLines, share));
+                FamilyView family =
+                        FamilyView.of(view, groupFamily, group.key(), focus, Math.min(distributionLines, share));
                 distributionLines -= family.lineCount();
                 families.add(family);
             } else {
@@ -150,12 +169,17 @@ public record GroupView(
         return true;
     }
 
+    /** Returns whether the family at a position is displayed expanded. */
+    public boolean isExpanded(int position) {
+        return position < matchCount || isSmall();
+    }
+
     /** Returns true if the group is small enough to be displayed fully expanded. */
-    public boolean isSmall() {
+    private boolean isSmall() {
         return row.familyCount() <= SMALL_GROUP_FAMILIES_MAX && row.size().series() <= SMALL_GROUP_SERIES_MAX;
     }
 
     public int omittedFamilyCount() {
-        return row.familyCount() - families.size();
+        return focus.metric().isEmpty() ? row.familyCount() - families.size() : 0;
     }
 }

@@ -30,6 +30,7 @@ import java.util.Optional;
  */
 public record GroupsPage(
         GroupFilter filter,
+        List<String> searchWords,
         List<JobRow> jobs,
         int jobCount,
         List<GroupRow> rows,
@@ -78,6 +79,7 @@ public record GroupsPage(
                 VALUES_PER_ROW_MAX, VALUES_MAX / Math.max(1, page.groups().size()));
         return new GroupsPage(
                 filter,
+                query.search().words(),
                 jobs.stream()
                         .flatMap(jobList -> jobList.page(0, JOBS_MAX).stream())
                         .map(job -> JobRow.of(job, data))

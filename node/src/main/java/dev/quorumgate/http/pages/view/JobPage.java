@@ -5,12 +5,12 @@ import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.gateway.query.GroupPath;
-import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.runs.GroupFailures;
+import dev.quorumgate.state.select.PromQl;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -80,7 +80,7 @@ public record JobPage(
                             && !label.value().isEmpty()
                             && check.lastGroup().labels().contains(label))
                     .map(label -> Links.buildUrl(
-                            "api/v2/jobs/retire", "match", "{instance=" + SearchQuery.quote(label.value()) + "}"))
+                            "api/v2/jobs/retire", "match", "{instance=" + PromQl.quote(label.value()) + "}"))
                     .findAny();
         }
 

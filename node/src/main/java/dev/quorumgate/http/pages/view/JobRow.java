@@ -93,8 +93,8 @@ public record JobRow(Job job, NextRun nextRun, List<String> teams) {
 
         public String describeScheduleSource() {
             return expectation
-                    .map(expected -> expected.ruleNumber()
-                            .map(number -> "set by rule " + number)
+                    .map(expected -> expected.ruleName()
+                            .map(rule -> "set by " + rule)
                             .orElse(expected.isDeclaredByPing() ? "set by a ping" : "learned from its runs"))
                     .orElse("");
         }

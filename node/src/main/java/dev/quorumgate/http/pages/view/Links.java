@@ -4,6 +4,7 @@ import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;
+import dev.quorumgate.state.select.PromQl;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.stream.Collectors;
@@ -77,11 +78,10 @@ public final class Links {
     }
 
     static String buildSelector(String metric, List<Label> labels) {
-        String prefix = NameRules.LEGACY.isValidLabelName(metric)
-                ? metric + "{"
-                : "{__name__=" + SearchQuery.quote(metric) + ",";
+        String prefix =
+                NameRules.LEGACY.isValidLabelName(metric) ? metric + "{" : "{__name__=" + PromQl.quote(metric) + ",";
         return labels.stream()
-                .map(label -> SearchQuery.formatLabelName(label.name()) + "=" + SearchQuery.quote(label.value()))
+                .map(label -> PromQl.formatLabelName(label.name()) + "=" + PromQl.quote(label.value()))
                 .collect(Collectors.joining(",", prefix, "}"));
     }
 

@@ -45,6 +45,7 @@ public record PageLayout(
         REFUSED("refused", "Refused pushes"),
         TRASH("trash", "Trash"),
         RULES("rules", "Rules"),
+        CREDENTIALS("credentials", "Credentials"),
         CLUSTER("cluster", "Cluster"),
         STATUS("status", "Status"),
         DOCS("docs", "Docs");
@@ -79,6 +80,7 @@ public record PageLayout(
         return Stream.of(Tab.values())
                 .filter(each ->
                         permissions.isAllowedForAll(Permission.ADMIN) || (each != Tab.CLUSTER && each != Tab.STATUS))
+                .filter(each -> each != Tab.CREDENTIALS || permissions.canLogIn())
                 .toList();
     }
 

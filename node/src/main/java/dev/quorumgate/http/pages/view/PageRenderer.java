@@ -1,6 +1,8 @@
 package dev.quorumgate.http.pages.view;
 
+import dev.quorumgate.cluster.model.OutdatedLogin;
 import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.gateway.query.SeriesFocus;
 import dev.quorumgate.http.pages.manual.ManualPage;
 import dev.quorumgate.http.pages.templates.JteclusterGenerated;
 import dev.quorumgate.http.pages.templates.JtefailureGenerated;
@@ -9,6 +11,7 @@ import dev.quorumgate.http.pages.templates.JtegroupsGenerated;
 import dev.quorumgate.http.pages.templates.JteinvalidGenerated;
 import dev.quorumgate.http.pages.templates.JtejobGenerated;
 import dev.quorumgate.http.pages.templates.JtejobsGenerated;
+import dev.quorumgate.http.pages.templates.JteloginsGenerated;
 import dev.quorumgate.http.pages.templates.JtemanualGenerated;
 import dev.quorumgate.http.pages.templates.JtenojobGenerated;
 import dev.quorumgate.http.pages.templates.JterefusedGenerated;
@@ -21,6 +24,7 @@ import gg.jte.html.HtmlTemplateOutput;
 import gg.jte.html.OwaspHtmlTemplateOutput;
 import gg.jte.output.StringOutput;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -58,13 +62,26 @@ public final class PageRenderer {
         return renderToBytes(out -> JtegroupsGenerated.render(out, null, layout, page, telemetryPath));
     }
 
-    public static byte[] renderGroup(PageLayout layout, PageData data, Group group, NameRules nameRules) {
-        GroupView groupView = GroupView.of(data.stateView(), group, data.evaluator(), nameRules);
+    public static byte[] renderGroup(
+            PageLayout layout, PageData data, Group group, SeriesFocus focus, NameRules nameRules) {
+        GroupView groupView = GroupView.of(data.stateView(), group, data.evaluator(), focus, nameRules);
         return renderToBytes(out -> JtegroupGenerated.render(out, null, layout, groupView));
     }
 
     public static byte[] renderRefusedPushes(PageLayout layout, RefusedPushesPage page) {
         return renderToBytes(out -> JterefusedGenerated.render(out, null, layout, page));
+    }
+
+    /** Renders a page of the jobs that still use no password or an old one. */
+    public static byte[] renderCredentials(
+            PageLayout layout,
+            String search,
+            List<OutdatedLogin> logins,
+            long offset,
+            List<String> unreachableMembers) {
+        Paging paging = new Paging(offset, logins.size());
+        return renderToBytes(out ->
+                JteloginsGenerated.render(out, null, layout, search, paging.slice(logins), paging, unreachableMembers));
     }
 
     public static byte[] renderTrash(PageLayout layout, TrashPage page) {

@@ -1,12 +1,11 @@
 package dev.quorumgate.http.pages.view;
 
-import com.google.common.base.CharMatcher;
+import dev.quorumgate.gateway.query.RuleSearch;
 import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.rules.GroupRules;
 import dev.quorumgate.gateway.rules.RuleKey;
 import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.gateway.rules.RulesPreview.RuleUsage;
-import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Grant;
 import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Permissions;
@@ -20,11 +19,9 @@ import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.ActiveRules;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
-import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -39,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  *     because other rules would reveal job names
  * @param file the path of {@code --rules.file}, if files govern the rules
  * @param deviatingMembers the members whose file is invalid, or differs from the rules in effect
+ * @param errors what keeps those files from applying, as far as the user may see it
  */
 public record RulesPage(
         String search,
@@ -48,24 +46,30 @@ public record RulesPage(
         Paging paging,
         boolean isComplete,
         Optional<String> file,
-        List<String> deviatingMembers) {
-    private static final int WORDS_MAX = 10;
-    private static final Pattern JOB_PREFIX = Pattern.compile("^job=(?=.)");
-    private static final CharMatcher PUNCTUATION = CharMatcher.anyOf("{}\"'");
-
-    /** Bounds the time that the patterns take for a word. */
-    private static final int JOB_LENGTH_MAX = 200;
+        List<String> deviatingMembers,
+        List<String> errors) {
 
     /**
      * The table row of one rule.
      *
      * @param number the rule's 1-based position in the rules document
-     * @param source the rule's file and line, or an empty string if they are unknown or hidden
+     * @param id its file and line, or its number if the document is a single file
+     * @param source its line in a single file, or an empty string
      * @param groupCount the number of the user's groups that the rule matches
      * @param limits the rule's limits, or none for a shared rule, whose usage includes other groups
      */
     public record Row(
-            int number, String selector, String source, List<String> settings, int groupCount, List<Limit> limits) {
+            int number,
+            String id,
+            String selector,
+            String source,
+            List<String> settings,
+            int groupCount,
+            List<Limit> limits) {
+        String text() {
+            return id + " " + selector + " " + source + " " + settings;
+        }
+
         /** Returns null for a shared rule, because the URL would contain its selector. */
         public @Nullable String matchingGroupsUrl() {
             return selector.equals(GroupRules.AppliedRule.SHARED)
@@ -87,19 +91,14 @@ public record RulesPage(
     /**
      * Creates the page.
      *
-     * @param search words, each of which must occur in a row, or be the name of a job that the row applies to
+     * @param search the text of a {@link RuleSearch}
      * @param ruleNumber the rule whose page to show regardless of the offset, or 0
      * @param deviatingMembers the result of {@link #findDeviatingMembers}, which hashes the whole document
      */
     public static RulesPage of(
             PageData data, String search, long offset, long ruleNumber, List<String> deviatingMembers)
             throws InvalidParameterException, SelectorTooExpensiveException {
-        List<String> words = Stream.of(removePunctuation(search).split("\\s+", -1))
-                .filter(word -> !word.isEmpty())
-                .toList();
-        if (words.size() > WORDS_MAX) {
-            throw new InvalidParameterException("q", "a search can have at most " + WORDS_MAX + " words");
-        }
+        RuleSearch words = new RuleSearch(search, data.stateView(), data.permissions());
         Rules rules = data.stateView().rules().document();
         Permissions permissions = data.permissions();
         List<RuleUsage> usages = RuleUsage.count(rules, SearchQuery.ALL.findGroups(data.stateView()));
@@ -109,8 +108,8 @@ public record RulesPage(
                 .filter(i -> usages.get(i).groups() > 0
                         || permissions.isAllowedForAll(
                                 Permission.SCRAPE, usages.get(i).rule().selector()))
-                .filter(i -> words.isEmpty()
-                        || isFound(words, toRow.apply(i), usages.get(i).rule(), permissions))
+                .filter(i ->
+                        words.isEmpty() || words.findsRule(i, toRow.apply(i).text()))
                 .boxed()
                 .toList();
         List<AccessRow> access =
@@ -128,7 +127,8 @@ public record RulesPage(
                 paging,
                 permissions.isAllowedForAll(Permission.SCRAPE),
                 file,
-                deviatingMembers);
+                deviatingMembers,
+                findErrors(data));
     }
 
     /** Returns the members whose file is invalid, or differs from the rules in effect. */
@@ -140,6 +140,39 @@ public record RulesPage(
                                 data.stateView().rules().document().text()));
     }
 
+    /** Returns the members' errors in the user's own files, and otherwise only the name of the file. */
+    public static List<String> findErrors(PageData data) {
+        Rules rules = data.stateView().rules().document();
+        return data.members().reports().values().stream()
+                .flatMap(report -> report.message().getRulesErrorsList().stream())
+                .map(error -> data.permissions().isAllowedForAll(Permission.ADMIN)
+                                || isOwnFile(error.getFile(), rules, data.permissions())
+                        ? error.getText()
+                        : (error.getFile().isEmpty() ? "An error that only operators can see" : error.getFile())
+                                + " blocks all changes of the rules.")
+                .distinct()
+                .toList();
+    }
+
+    /** A file is the user's own if the user may read the details of its scope or, without scopes, of all its entries. */
+    private static boolean isOwnFile(String file, Rules rules, Permissions permissions) {
+        SourceLines lines = rules.lines();
+        if (!lines.scopes().isEmpty()) {
+            return lines.isRestricted(file)
+                    && permissions.canReadAllDetails(
+                            Objects.requireNonNull(lines.scopes().get(file)));
+        }
+        List<GroupSelector> selectors = rules.selectors().toList();
+        List<SourceLines.Line> places =
+                Stream.concat(lines.rules().stream(), lines.access().stream()).toList();
+        int[] own = IntStream.range(0, places.size())
+                .filter(i -> places.get(i).file().equals(file))
+                .toArray();
+        return !file.isEmpty()
+                && own.length > 0
+                && IntStream.of(own).allMatch(i -> permissions.canReadAllDetails(selectors.get(i)));
+    }
+
     private static <T> List<T> slice(List<T> rows, int rowsBefore, Paging paging) {
         return rows.stream()
                 .limit(Math.max(0, paging.endOffset() - rowsBefore))
@@ -147,19 +180,10 @@ public record RulesPage(
                 .toList();
     }
 
-    private static boolean isFound(List<String> words, Row row, Rule rule, Permissions permissions) {
-        // The search must not reveal whether a shared rule applies to another team's job.
-        return isFound(
-                words,
-                row.selector + " " + row.source + " " + row.settings,
-                rule.selector(),
-                job -> permissions.isAllowed(Permission.SCRAPE, job));
-    }
-
     private static Row toRow(ActiveRules active, int position, int groupCount, Permissions permissions) {
         Rule rule = active.document().list().get(position);
-        GroupRules.AppliedRule shown =
-                GroupRules.AppliedRule.of(position + 1, rule, RuleKey.describe(rule, any -> true), permissions);
+        GroupRules.AppliedRule shown = GroupRules.AppliedRule.of(
+                active.document(), position, RuleKey.describe(rule, any -> true), permissions);
         ActiveRules.Usage usage = active.usage().get(position);
         List<Limit> limits = Stream.of(
                         new Limit("groups", usage.groups(), rule.limits().groups()),
@@ -167,9 +191,10 @@ public record RulesPage(
                 .filter(limit -> limit.max != StoreLimits.NONE && !shown.isShared())
                 .toList();
         Optional<SourceLines.Line> line =
-                active.document().lines().ofRule(position).filter(any -> !shown.isShared());
+                active.document().lines().ofRule(position).filter(each -> !each.hasFile() && !shown.isShared());
         return new Row(
                 position + 1,
+                shown.id(),
                 shown.selector(),
                 line.map(String::valueOf).orElse(""),
                 shown.settings(),
@@ -177,7 +202,7 @@ public record RulesPage(
                 limits);
     }
 
-    private static List<AccessRow> findAccessRows(Rules rules, List<String> words) {
+    private static List<AccessRow> findAccessRows(Rules rules, RuleSearch words) {
         List<AccessRow> rows = new ArrayList<>();
         for (int i = 0; i < rules.access().size(); i++) {
             Grant grant = rules.access().get(i);
@@ -186,36 +211,10 @@ public record RulesPage(
                     grant.selector().toString(),
                     grant.permissions().stream().map(Permission::lowerCaseName).collect(Collectors.joining(", ")),
                     rules.lines().ofGrant(i).map(String::valueOf).orElse(""));
-            if (isFound(
-                    words,
-                    String.join(" ", row.user, row.selector, row.permissions, row.source),
-                    grant.selector(),
-                    any -> true)) {
+            if (words.findsGrant(i, String.join(" ", row.user, row.selector, row.permissions, row.source))) {
                 rows.add(row);
             }
         }
         return rows;
-    }
-
-    private static boolean isFound(
-            List<String> words, String text, GroupSelector selector, Predicate<GroupingKey> isVisible) {
-        String plainText = removePunctuation(text).toLowerCase(Locale.ROOT);
-        return words.stream()
-                .allMatch(word -> plainText.contains(word.toLowerCase(Locale.ROOT))
-                        || namesMatchingJob(word, selector, isVisible));
-    }
-
-    /** A word does not count as a job for a selector of any job, which every search would otherwise find. */
-    private static boolean namesMatchingJob(String word, GroupSelector selector, Predicate<GroupingKey> isVisible) {
-        GroupingKey job = GroupingKey.ofJob(JOB_PREFIX.matcher(word).replaceFirst(""));
-        return word.length() <= JOB_LENGTH_MAX
-                && selector.matches(job)
-                && !selector.matchesAnyJob()
-                && isVisible.test(job);
-    }
-
-    /** Lets a search find a label as a selector, the job list or YAML would write it. */
-    private static String removePunctuation(String text) {
-        return PUNCTUATION.removeFrom(text).replace(": ", "=");
     }
 }

@@ -8,6 +8,7 @@ import dev.quorumgate.metrics.model.Label;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -18,11 +19,13 @@ import java.util.stream.Collectors;
  * The view model of the trash page, which lists the deletions that can be undone, newest first.
  *
  * @param search the search text as the user typed it
+ * @param deletionId the only deletion, whose groups the page lists, or an empty string
  * @param groupCount the number of matching deleted groups, across all pages
  * @param seriesCount the number of matching individually deleted series, across all pages
  */
 public record TrashPage(
         String search,
+        String deletionId,
         List<Row> rows,
         Paging paging,
         long groupCount,
@@ -32,7 +35,7 @@ public record TrashPage(
     private static final int LISTED_NAMES_MAX = 2;
 
     /**
-     * The table row of one deletion, with the labels of its first few groups.
+     * The table row of one deletion, with the labels of some of its groups.
      *
      * @param metrics the first few metrics from which series were deleted, or an empty list if whole groups were
      *     deleted
@@ -46,15 +49,12 @@ public record TrashPage(
             long seriesCount,
             List<String> metrics,
             long restorableCount) {
-        static Row of(TrashQuery.Deletion deletion, Predicate<GroupingKey> canRestore) {
+        static Row of(TrashQuery.Deletion deletion, List<GroupingKey> listed, Predicate<GroupingKey> canRestore) {
             return new Row(
                     deletion.id(),
                     DisplayFormat.toInstant(deletion.timeNanos()),
                     deletion.groups().size(),
-                    deletion.groups().stream()
-                            .limit(LISTED_NAMES_MAX)
-                            .map(GroupRow::visibleLabels)
-                            .toList(),
+                    listed.stream().map(GroupRow::visibleLabels).toList(),
                     0,
                     List.of(),
                     deletion.groups().stream().filter(canRestore).count());
@@ -81,16 +81,36 @@ public record TrashPage(
     }
 
     public static TrashPage of(
-            String search, TrashQuery.Result matches, long offset, Predicate<GroupingKey> canRestore) {
+            String search,
+            OptionalLong deletionId,
+            TrashQuery.Result matches,
+            long offset,
+            Predicate<GroupingKey> canRestore) {
+        boolean listsGroups = deletionId.isPresent() && !matches.deletions().isEmpty();
+        Paging paging = new Paging(
+                offset,
+                listsGroups
+                        ? matches.groupKeys().size()
+                        : matches.deletions().size() + matches.seriesDeletions().size());
         SortedMap<Long, Supplier<Row>> rowsNewestFirst = new TreeMap<>(Comparator.reverseOrder());
-        matches.deletions().forEach(each -> rowsNewestFirst.put(each.id(), () -> Row.of(each, canRestore)));
+        matches.deletions()
+                .forEach(each -> rowsNewestFirst.put(
+                        each.id(),
+                        () -> Row.of(
+                                each,
+                                listsGroups
+                                        ? paging.slice(each.groups())
+                                        : each.groups().stream()
+                                                .limit(LISTED_NAMES_MAX)
+                                                .toList(),
+                                canRestore)));
         matches.seriesDeletions().forEach(each -> rowsNewestFirst.put(each.id(), () -> Row.of(each, canRestore)));
-        Paging paging = new Paging(offset, rowsNewestFirst.size());
+        List<Supplier<Row>> rows = List.copyOf(rowsNewestFirst.values());
         return new TrashPage(
                 search,
-                paging.slice(List.copyOf(rowsNewestFirst.values())).stream()
-                        .map(Supplier::get)
-                        .toList(),
+                deletionId.isPresent() ? Long.toString(deletionId.getAsLong()) : "",
+                (listsGroups ? rows : paging.slice(rows))
+                        .stream().map(Supplier::get).toList(),
                 paging,
                 matches.groupKeys().size(),
                 matches.seriesCount(),
@@ -99,19 +119,24 @@ public record TrashPage(
                 matches.spikeCheck());
     }
 
+    /** Returns the URL of the page for one deletion, or for all if the ID is empty. */
+    public String pageUrl(String id) {
+        return Links.buildUrl("trash", "q", search, TrashQuery.DELETION, id);
+    }
+
     /**
      * Returns the API URL that restores the groups or series that match the search.
      *
-     * @param deletionId the ID of the deletion to restore from, or an empty string for all deletions
+     * @param id the ID of the deletion to restore from, or an empty string for all deletions
      */
-    public String restoreUrl(String deletionId) {
+    public String restoreUrl(String id) {
         return Links.buildUrl(
                 "api/v2/trash/restore",
                 SearchQuery.PARAMETER,
                 search,
                 TrashQuery.DELETION,
-                deletionId,
+                id,
                 "all",
-                deletionId.isEmpty() ? "true" : "");
+                id.isEmpty() ? "true" : "");
     }
 }

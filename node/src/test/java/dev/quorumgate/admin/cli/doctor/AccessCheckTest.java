@@ -37,6 +37,25 @@ class AccessCheckTest {
                 .noneMatch(finding -> finding.contains("no users"));
     }
 
+    @Test
+    void warnsIfHashesDifferWithoutRevealingThem() {
+        DiagnoseReply.Builder[] replies = {memberReply("n1", "pay"), memberReply("n2", "pay"), memberReply("n3", "pay")
+        };
+        replies[0].getLoginsBuilder().putHashDigests("pay", 4711);
+        replies[1].getLoginsBuilder().putHashDigests("pay", 4711);
+        assertThat(runCheck(replies))
+                .as("n3 runs 0.7.0")
+                .singleElement()
+                .asString()
+                .startsWith("OK");
+
+        replies[2].getLoginsBuilder().putHashDigests("pay", 4712);
+
+        assertThat(runCheck(replies))
+                .containsExactly(
+                        "WARNING cluster: the password hashes of 1 user differ between (n1, n2) and (n3), so a password may get 401 from some members");
+    }
+
     private static DiagnoseReply.Builder memberReply(String name, String... users) {
         DiagnoseReply.Builder reply = DiagnoseReply.newBuilder();
         reply.getReportBuilder().getMemberBuilder().setName(name);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.admin.cli.Cli;
 import dev.quorumgate.admin.cli.base.ExitCode;
+import dev.quorumgate.common.tls.AllowedNames;
 import dev.quorumgate.common.tls.DatedCertificate;
 import dev.quorumgate.common.tls.PeerTrustManager;
 import dev.quorumgate.common.tls.PemFiles;
@@ -54,7 +55,7 @@ class TlsCommandsTest {
                 .contains("--cluster.tls-dir", "--dir='" + directory + "'");
 
         for (String host : List.of("host1", "10.0.0.2", "fd00::3", longName)) {
-            try (ReloadingTls node = ReloadingTls.open(pemFiles(host))) {
+            try (ReloadingTls node = ReloadingTls.open(pemFiles(host), AllowedNames.UNSET)) {
                 assertThat(List.of(host, "quorumgate", "localhost", "127.0.0.1", "::1", "a.example.net", "10.0.0.9"))
                         .allMatch(node::isValidForHost);
                 assertThat(node.isValidForHost("host2")).isFalse();
@@ -74,12 +75,13 @@ class TlsCommandsTest {
         runTls(ExitCode.DONE, "operator", "alice", "bob@example.org", "on_call");
         X509Certificate[] alice = {readCertificate("alice")};
 
-        try (ReloadingTls node = ReloadingTls.open(pemFiles("host1"))) {
+        try (ReloadingTls node = ReloadingTls.open(pemFiles("host1"), AllowedNames.UNSET)) {
             PeerTrustManager members = node.mutualTls().trustManager();
             members.withOperatorsAllowed().checkClientTrusted(alice, "EC");
             assertThatThrownBy(() -> members.checkClientTrusted(alice, "EC")).hasMessageContaining("serverAuth");
         }
-        assertThatThrownBy(() -> ReloadingTls.open(pemFiles("alice"))).hasMessageContaining("quorumgate tls node");
+        assertThatThrownBy(() -> ReloadingTls.open(pemFiles("alice"), AllowedNames.UNSET))
+                .hasMessageContaining("quorumgate tls node");
         assertThat(runTls(ExitCode.REFUSED, "node", "alice")).contains("belongs to the operator");
     }
 
@@ -118,8 +120,9 @@ class TlsCommandsTest {
 
         for (PemFiles certificateFiles : List.of(old, renewed)) {
             for (PemFiles caFiles : List.of(old, renewed)) {
-                try (ReloadingTls node =
-                        ReloadingTls.open(new PemFiles(certificateFiles.certificate(), old.key(), caFiles.caCerts()))) {
+                try (ReloadingTls node = ReloadingTls.open(
+                        new PemFiles(certificateFiles.certificate(), old.key(), caFiles.caCerts()),
+                        AllowedNames.UNSET)) {
                     assertThat(node.isValidForHost("host1")).isTrue();
                 }
             }
@@ -156,7 +159,7 @@ class TlsCommandsTest {
 
         assertThat(runTls(ExitCode.REFUSED, "renew")).contains("another CA");
         assertThat(runTls(ExitCode.DONE, "node", "host1")).contains("renewed");
-        ReloadingTls.open(pemFiles("host1")).close();
+        ReloadingTls.open(pemFiles("host1"), AllowedNames.UNSET).close();
     }
 
     @ParameterizedTest

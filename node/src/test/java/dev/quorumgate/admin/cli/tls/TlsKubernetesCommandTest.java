@@ -11,6 +11,7 @@ import dev.quorumgate.admin.cli.base.ExitCode;
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.common.grpc.LocalCallers;
 import dev.quorumgate.common.grpc.RpcServer;
+import dev.quorumgate.common.tls.AllowedNames;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.common.tls.ReloadingTls;
 import java.io.IOException;
@@ -88,7 +89,7 @@ class TlsKubernetesCommandTest {
         }
         PemFiles files = PemFiles.inDirectory(temp.resolve("second"));
         assertThat(Files.getPosixFilePermissions(files.key())).isEqualTo(PosixFilePermissions.fromString("rw-------"));
-        try (ReloadingTls tls = ReloadingTls.open(files)) {
+        try (ReloadingTls tls = ReloadingTls.open(files, AllowedNames.UNSET)) {
             assertThat(List.of("a-0.a-nodes", "a-1.a-nodes")).allMatch(tls::isValidForHost);
             assertThat(tls.expiry()).isAfter(Instant.now().plus(Duration.ofDays(99 * 365)));
         }

@@ -22,6 +22,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -113,7 +114,8 @@ class ReplaceCallTest {
                 new JoiningNodeFinder(membership, joinCommand, node -> ""),
                 new OpennessCheck(
                         cluster,
-                        (node, deadline) -> new AuthenticationConfig(List.of(), false, false, false, false, false)));
+                        (node, deadline) -> new AuthenticationConfig(
+                                List.of(), Map.of(), false, false, false, false, false, false)));
         Context.current().withDeadlineAfter(1, TimeUnit.HOURS, scheduler).call(() -> {
             call.replace(request, CallDeadline.ofCurrentCall(), new FlowControlledStream<>(responses));
             return null;

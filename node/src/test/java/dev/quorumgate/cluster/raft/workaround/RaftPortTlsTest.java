@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.quorumgate.cluster.raft.ratis.RatisTls;
 import dev.quorumgate.common.grpc.LocalCallers;
+import dev.quorumgate.common.tls.AllowedNames;
 import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.common.tls.PemFiles;
 import dev.quorumgate.common.tls.ReloadingTls;
@@ -51,8 +52,10 @@ class RaftPortTlsTest {
         PemFiles own = newCa.pemFiles("n1");
         PemFiles old = oldCa.pemFiles("n2");
 
-        try (ReloadingTls tls = ReloadingTls.open(new PemFiles(own.certificate(), own.key(), bundle));
-                ReloadingTls client = ReloadingTls.open(new PemFiles(old.certificate(), old.key(), bundle))) {
+        try (ReloadingTls tls =
+                        ReloadingTls.open(new PemFiles(own.certificate(), own.key(), bundle), AllowedNames.ANY);
+                ReloadingTls client =
+                        ReloadingTls.open(new PemFiles(old.certificate(), old.key(), bundle), AllowedNames.ANY)) {
             SslContext member = newSessionCache(client.mutualTls());
             SslContext formerMember = newSessionCache(MutualTls.loadForClient(
                     newCa.caCerts(), Optional.of(new MutualTls.KeyPairFiles(old.certificate(), old.key()))));

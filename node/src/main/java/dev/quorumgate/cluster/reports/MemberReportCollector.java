@@ -1,5 +1,9 @@
-package dev.quorumgate.cluster.model;
+package dev.quorumgate.cluster.reports;
 
+import dev.quorumgate.cluster.model.ClusterConfiguration;
+import dev.quorumgate.cluster.model.ClusterView;
+import dev.quorumgate.cluster.model.Member;
+import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.util.Map;

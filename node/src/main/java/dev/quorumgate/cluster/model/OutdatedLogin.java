@@ -1,0 +1,46 @@
+package dev.quorumgate.cluster.model;
+
+import com.google.protobuf.ByteString;
+import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.rules.Grant;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The last use of no password, or of a user's old password, by one job.
+ *
+ * @param user the user, or {@link Grant#ANONYMOUS}
+ * @param key the group of that push, or empty for the entry that covers all requests of the user, including reads
+ */
+public record OutdatedLogin(String user, Optional<GroupingKey> key, Instant time) {
+    public String job() {
+        return key.map(GroupingKey::job).orElse("");
+    }
+
+    public boolean isAnonymous() {
+        return user.equals(Grant.ANONYMOUS);
+    }
+
+    /** Returns what a later entry has in common with the entry that it replaces. */
+    public List<String> id() {
+        return List.of(user, job());
+    }
+
+    static OutdatedLogin fromProto(dev.quorumgate.proto.admin.NodeReport.OutdatedLogin message) {
+        return new OutdatedLogin(
+                message.getUser(),
+                Optional.of(message.getKey())
+                        .filter(key -> !key.isEmpty())
+                        .map(key -> GroupingKey.decode(key.toByteArray())),
+                Instant.ofEpochSecond(message.getTimeSeconds()));
+    }
+
+    dev.quorumgate.proto.admin.NodeReport.OutdatedLogin toProto() {
+        return dev.quorumgate.proto.admin.NodeReport.OutdatedLogin.newBuilder()
+                .setUser(user)
+                .setKey(key.map(each -> ByteString.copyFrom(each.encoded())).orElse(ByteString.EMPTY))
+                .setTimeSeconds(time.getEpochSecond())
+                .build();
+    }
+}

@@ -1,0 +1,96 @@
+package dev.quorumgate.gateway.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.quorumgate.http.JobFixture;
+import dev.quorumgate.http.TestServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Goal: no file silently changes the groups of another, and a team's changes to its own groups need no confirmation. */
+class TakeoverTest {
+    private final JobFixture scene = new JobFixture(new TestServer.Builder());
+
+    @TempDir
+    Path directory;
+
+    TakeoverTest() throws IOException {}
+
+    @BeforeEach
+    void storeRulesAndGroups() throws IOException {
+        write("payments.yml", "rules: [{match: '{job=~\"pay-.*\"}', labels: {team: payments}, expected_every: 1d}]");
+        write("zz-defaults.yml", "rules: [{match: '{}', labels: {severity: warning}}]");
+        assertThat(scene.runCli("rules", "apply", directory.toString()).exitCode())
+                .isZero();
+        scene.server.put("/metrics/job/pay-settle/instance/a", "m 1\n");
+        scene.server.put("/metrics/job/pay-settle/instance/b", "m 1\n");
+        scene.server.put("/metrics/job/ads-settle", "m 1\n");
+    }
+
+    @AfterEach
+    void close() {
+        scene.close();
+    }
+
+    private void write(String file, String text) throws IOException {
+        Files.writeString(directory.resolve(file), text);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            analytics.yml | {match: '{job=~".*-settle"}', labels: {team: ads}}        | label team
+            analytics.yml | {match: '{instance!=""}', expire_after: 1h}               | expire_after
+            web.yml       | {match: '{instance!=""}', aggregate: true}                | aggregate
+            analytics.yml | {match: '{}', schedule: '0 3 * * *'}                      | schedule
+            web.yml       | {match: '{}', schedule: '0 3 * * *'}                      |
+            analytics.yml | {match: '{job=~".*-settle"}', labels: {team: payments}}   |
+            analytics.yml | {match: '{job=~"ads-.*"}', labels: {severity: critical}}  |
+            payments.yml  | {match: '{job=~"pay-.*"}', labels: {severity: critical}}  |
+            """)
+    void changeToGroupsOfAnotherFileNeedsConfirmation(String file, String rule, String setting) throws IOException {
+        write(file, "rules: [" + rule + "]");
+
+        JobFixture.CliResult diff = scene.runCli("rules", "diff", directory.toString(), "-o", "json");
+        JobFixture.CliResult apply = scene.runCli("rules", "apply", directory.toString());
+
+        assertThat(diff.out()).contains("\"needs_confirmation\" : " + (setting != null));
+        assertThat(apply.exitCode()).isEqualTo(setting == null ? 0 : 6);
+        if (setting != null) {
+            String warning = "rule " + file + ":1 alters " + setting + " of 2 groups for which payments.yml has rules";
+            assertThat(List.of(diff.err(), apply.err())).allMatch(text -> text.contains(warning));
+            assertThat(diff.out()).contains("taken_over", "instance=\\\"b\\\"");
+            assertThat(scene.runCli("rules", "apply", directory.toString(), "--yes")
+                            .exitCode())
+                    .isZero();
+            assertThat(scene.runCli("rules", "diff", directory.toString()).err())
+                    .doesNotContain("alters");
+        }
+    }
+
+    @Test
+    void scopeEntitlesFileToOverrideTheOperatorsRules() throws IOException {
+        write(
+                "zz-defaults.yml",
+                "scopes: {payments.yml: '{job=~\"pay-.*\"}'}\nrules: [{match: '{instance!=\"\"}', grace: 1h}]");
+        assertThat(scene.runCli("rules", "apply", directory.toString(), "--yes").exitCode())
+                .isZero();
+        write("payments.yml", "# ours\nrules: [{match: '{}', grace: 2h, expected_every: 1d}]");
+
+        assertThat(scene.runCli("rules", "apply", directory.toString()).exitCode())
+                .isZero();
+
+        assertThat(scene.server.get("/job?name=pay-settle").text()).contains("the schedule of rule payments.yml:2");
+        assertThat(scene.server.get("/group?job=pay-settle&instance=a").text()).contains("Rule payments.yml:2");
+        assertThat(scene.runCli("group", "get", "--job=pay-settle", "-g", "instance=a", "-o", "json")
+                        .out())
+                .contains("rule payments.yml:2 ");
+    }
+}
