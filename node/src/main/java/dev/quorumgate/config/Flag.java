@@ -131,7 +131,7 @@ enum Flag {
     CLUSTER_TLS_ALLOWED_NAMES(
             "--cluster.tls-allowed-names=",
             "Comma-separated certificate names of the members and operators that may use the Raft and admin ports,"
-                    + " or * for any. Required unless 'quorumgate tls' created the CA."),
+                    + " or * for any. Required unless 'quorumgate tls init' created the CA."),
     ADMIN_LISTEN_ADDRESS(
             "--admin.listen-address=127.0.0.1:9192",
             "Listen address for the admin API, used by operators and other nodes. In a cluster, the"

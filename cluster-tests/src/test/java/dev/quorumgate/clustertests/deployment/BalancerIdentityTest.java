@@ -12,7 +12,6 @@ import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
-import dev.quorumgate.clustertests.harness.proxy.StubNode;
 import dev.quorumgate.clustertests.harness.shipped.Balancers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -113,9 +112,18 @@ class BalancerIdentityTest {
     void plaintextPortNeverUsesClientCertificateOfBalancer(TestRun run) throws Exception {
         assumeTrue(Files.isExecutable(Path.of("/usr/sbin/haproxy")), "skipped: the program 'haproxy' is missing");
         Path directory = run.directory("tls");
-        Certificates tls = Certificates.create(directory, "tls");
+        Certificates tls = Certificates.create(directory, "tls=quorumgate");
         String plain = "127.0.0.1:" + FreePorts.allocate();
-        StubNode stub = StubNode.start(run, 200);
+        Path web = Files.writeString(
+                directory.resolve("web.yml"),
+                "tls_server_config: {cert_file: tls.crt, key_file: tls.key, client_ca_file: ca.crt, client_auth_type: VerifyClientCertIfGiven}");
+        Path rules = Files.writeString(directory.resolve("rules.yml"), "access: [{user: tls, may: push}]");
+        ClusterNode node = run.cluster()
+                .nodes(1)
+                .flags("--web.config.file=" + web, "--rules.file=" + rules)
+                .build()
+                .node("n1");
+        node.start();
 
         Shell.Result check = Shell.run(List.of(
                 "env",
@@ -126,19 +134,20 @@ class BalancerIdentityTest {
                 "-c",
                 "-f",
                 Build.root().resolve("docker/haproxy.cfg").toString()));
-        Balancers.startNginx(
+        Gateway nginx = Balancers.startNginx(
                 run,
                 "nginx",
-                Collections.nCopies(3, stub.address()),
-                text -> text.replaceAll("#(plaintext|client) ", "")
+                Collections.nCopies(3, node.address().http()),
+                text -> text.replaceAll("#(plaintext|client|tls) ", "")
                         .replace("/etc/nginx/quorumgate", directory.toString())
                         .replace("listen 9080", "listen " + plain));
 
         assertThat(check.succeeded()).isFalse();
         assertThat(check.output()).contains("cannot be used with NODES_CLIENT_CERTIFICATE");
-        Await.untilAsserted(
-                "nginx rejects the ping",
-                () -> assertThat(curl("http://" + plain + "/ping/job/a")).startsWith("403"));
+        Await.until(
+                "the certificate of nginx may push",
+                () -> curl(nginx.url() + "/ping/job/a").startsWith("200"));
+        assertThat(curl("http://" + plain + "/ping/job/a")).startsWith("403");
     }
 
     private static Path writePeople(TestRun run) {

@@ -65,6 +65,9 @@ final class RulesCalls {
     /** Short, so that a dead member does not delay reading the rules. A change polls again. */
     private static final Duration ADVISORY_POLL_TIMEOUT = Duration.ofMillis(300);
 
+    private static final String NEEDS_UPGRADE =
+            "scopes and the permission read need version 0.8.0 or later on all members";
+
     private static final int PREVIEW_GROUPS_MAX = 1000;
     private static final int KEY_LENGTH_MAX = 250;
     private static final int PREVIEW_RUNS = 3;
@@ -132,17 +135,11 @@ final class RulesCalls {
     }
 
     /** A member of 0.7.0 would stop at the permission {@code read}, and forget the scopes. */
-    private static void requireUpgradedMembers(Rules rules, StateView view) throws UnsafeOperationException {
-        if (view.logFormat() < LogFormat.FAIR_SHARES
+    private static boolean needsUpgrade(Rules rules, StateView view) {
+        return view.logFormat() < LogFormat.FAIR_SHARES
                 && (!rules.lines().scopes().isEmpty()
                         || rules.access().stream()
-                                .anyMatch(grant -> grant.permissions().contains(Permission.READ)))) {
-            throw new UnsafeOperationException(
-                    "nothing was changed, because scopes and the permission read need version 0.8.0 or later on all members",
-                    Optional.empty(),
-                    "'quorumgate status' shows their versions",
-                    false);
-        }
+                                .anyMatch(grant -> grant.permissions().contains(Permission.READ)));
     }
 
     /** The stored text is accepted even if it exceeds the budget, because it changes nothing. */
@@ -191,6 +188,16 @@ final class RulesCalls {
                 .isOutdatedBy(view.rules().document(), view.rules().version())) {
             throw versionConflictError(expectedVersion.orElseThrow());
         }
+        if (needsUpgrade(rules, view)) {
+            if (!request.getDryRun()) {
+                throw new UnsafeOperationException(
+                        "nothing was changed, because " + NEEDS_UPGRADE,
+                        Optional.empty(),
+                        "'quorumgate status' shows their versions",
+                        false);
+            }
+            reply.addWarnings(NEEDS_UPGRADE);
+        }
         Set<Rule> oldRules = new HashSet<>(view.rules().document().list());
         RulesPreview preview = RulesPreview.of(view, rules, Instant.now());
         addPreview(preview, oldRules, rules.lines(), reply);
@@ -208,9 +215,7 @@ final class RulesCalls {
         addWarningsAndLockout(view.rules().document(), rules, deadline, reply);
         if (view.rules().document().admitsAnonymousClients()) {
             RuleWarnings.findLockedOutJobs(
-                            view.rules().document(),
-                            rules,
-                            admin.collectOutdatedLogins().join().outdatedLogins())
+                            view, rules, admin.collectOutdatedLogins().join().outdatedLogins())
                     .ifPresent(reply::addWarnings);
         }
         // The review of a change is about that change. The unchanged document gets the warnings of all rules.
@@ -235,7 +240,6 @@ final class RulesCalls {
         boolean isChange =
                 !rules.equals(view.rules().document()) || view.backlog().rules().isPresent();
         if (!request.getDryRun() && !isRejected && isChange) {
-            requireUpgradedMembers(rules, view);
             if (deadline.isExpired()) {
                 // DEADLINE_EXCEEDED would mean that the effect is unknown.
                 throw Status.ABORTED

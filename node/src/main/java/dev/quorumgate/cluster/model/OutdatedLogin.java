@@ -1,6 +1,7 @@
 package dev.quorumgate.cluster.model;
 
 import com.google.protobuf.ByteString;
+import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Grant;
 import java.time.Instant;
@@ -14,8 +15,11 @@ import java.util.Optional;
  * @param key the group of that push, or empty for the entry that covers all requests of the user, including reads
  */
 public record OutdatedLogin(String user, Optional<GroupingKey> key, Instant time) {
+    private static final int JOB_LENGTH_MAX = 200;
+
+    /** Returns the job's name, shortened to fit in a label or a row. */
     public String job() {
-        return key.map(GroupingKey::job).orElse("");
+        return Utf16.truncate(key.map(GroupingKey::job).orElse(""), JOB_LENGTH_MAX);
     }
 
     public boolean isAnonymous() {

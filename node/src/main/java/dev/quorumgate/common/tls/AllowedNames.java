@@ -21,6 +21,7 @@ public record AllowedNames(List<String> names) {
     public static final String OWN_CA_PREFIX = "Quorumgate authority ";
 
     private static final Pattern OWN_CA = Pattern.compile("CN=" + OWN_CA_PREFIX + "[0-9a-f]{8}");
+    private static final Pattern DNS_NAME = Pattern.compile("[\\w*.-]+");
     private static final String FLAG = "--cluster.tls-allowed-names";
 
     public AllowedNames {
@@ -32,7 +33,7 @@ public record AllowedNames(List<String> names) {
         for (X509Certificate ca : caCerts) {
             String subject = ca.getSubjectX500Principal().getName();
             if (names.isEmpty() && !OWN_CA.matcher(subject).matches()) {
-                throw new IOException("'quorumgate tls' did not create the CA " + subject + " in '" + file
+                throw new IOException("'quorumgate tls init' did not create the CA " + subject + " in '" + file
                         + "', and each of its certificates could read and wipe all groups. Set " + FLAG
                         + " to the names of all members and operators, or to * if the CA serves only this cluster");
             }
@@ -41,11 +42,15 @@ public record AllowedNames(List<String> names) {
 
     void check(X509Certificate certificate) throws CertificateException {
         List<String> own = CertificateNames.of(certificate);
-        if (!names.isEmpty()
-                && !names.contains("*")
-                && own.stream().noneMatch(name -> AlternativeNames.matchesHost(names, name))) {
+        if (!names.isEmpty() && !names.contains("*") && own.stream().noneMatch(this::contains)) {
             throw new CertificateException(
                     "none of the certificate's names " + own.stream().distinct().toList() + " is in " + FLAG);
         }
+    }
+
+    private boolean contains(String name) {
+        return DNS_NAME.matcher(name).matches()
+                ? AlternativeNames.matchesHost(names, name)
+                : names.stream().anyMatch(name::equalsIgnoreCase);
     }
 }

@@ -9,6 +9,7 @@ import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.InvalidParameterException;
+import dev.quorumgate.state.select.LabelMatcher;
 import dev.quorumgate.state.select.SelectorIndex;
 import dev.quorumgate.state.select.SelectorParser;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
@@ -19,8 +20,10 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -67,8 +70,10 @@ public final class RuleSearch {
                     .filter(name -> name.length() <= JOB_LENGTH_MAX)
                     .map(GroupingKey::ofJob);
             Optional<GroupingKey> visibleJob = job.filter(isVisible);
+            boolean isMatcher = !(matchers.rules.isEmpty() && matchers.grants.isEmpty())
+                    && OPERATOR.matcher(text).find();
             words.add(
-                    OPERATOR.matcher(text).find()
+                    isMatcher
                             ? new Word(text, visibleJob, matchers.rules, matchers.grants)
                             : select(
                                     text,
@@ -84,7 +89,7 @@ public final class RuleSearch {
     }
 
     /** Returns the stored groups that the search's matchers select, and the group that they spell out. */
-    private static List<GroupingKey> findSelectedKeys(String search, StateView view, Predicate<GroupingKey> isVisible)
+    private List<GroupingKey> findSelectedKeys(String search, StateView view, Predicate<GroupingKey> isVisible)
             throws SelectorTooExpensiveException {
         GroupSelector selector;
         try {
@@ -95,10 +100,21 @@ public final class RuleSearch {
         if (selector.matchers().isEmpty()) {
             return List.of();
         }
+        // A term such as grace=1h names a setting, not a grouping label.
+        Set<String> labels = rules.selectors()
+                .flatMap(each -> each.matchers().stream())
+                .map(LabelMatcher::name)
+                .collect(Collectors.toSet());
+        boolean isKey = selector.matchers().stream().allMatch(matcher -> labels.contains(matcher.name()));
         return Stream.concat(
                         new SearchQuery(selector, List.of())
                                 .findGroups(view).stream().map(Group::key),
-                        selector.exactJobName().map(any -> selector.commonKey()).filter(isVisible).stream())
+                        selector
+                                .exactJobName()
+                                .filter(any -> isKey)
+                                .map(any -> selector.commonKey())
+                                .filter(isVisible)
+                                .stream())
                 .toList();
     }
 

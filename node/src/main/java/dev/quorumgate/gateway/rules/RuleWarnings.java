@@ -11,6 +11,8 @@ import dev.quorumgate.state.rules.SourceLines;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.LabelMatcher;
 import dev.quorumgate.state.select.PromQl;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.StateView;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -61,15 +63,24 @@ public final class RuleWarnings {
     }
 
     /** Returns a warning if jobs that have pushed without credentials would no longer be allowed to. */
-    public static Optional<String> findLockedOutJobs(Rules oldRules, Rules newRules, List<OutdatedLogin> logins) {
-        Permissions before = Permissions.of(oldRules, Grant.UNAUTHENTICATED);
+    public static Optional<String> findLockedOutJobs(StateView view, Rules newRules, List<OutdatedLogin> logins) {
+        Permissions before = Permissions.of(view.rules().document(), Grant.UNAUTHENTICATED);
         Permissions after = Permissions.of(newRules, Grant.UNAUTHENTICATED);
         List<String> jobs = logins.stream()
-                .filter(login -> login.isAnonymous()
-                        && login.key()
-                                .filter(key -> before.isAllowed(Permission.PUSH, key)
-                                        && !after.isAllowed(Permission.PUSH, key))
-                                .isPresent())
+                .filter(OutdatedLogin::isAnonymous)
+                // Only the group of the last push is known, so the job's other groups count too.
+                .filter(login -> login.key().stream()
+                        .flatMap(key -> Stream.concat(
+                                Stream.of(key),
+                                view
+                                        .byKey()
+                                        .valuesFrom(
+                                                GroupingKey.ofJob(key.job()),
+                                                other -> other.job().equals(key.job()))
+                                        .stream()
+                                        .map(Group::key)))
+                        .anyMatch(key ->
+                                before.isAllowed(Permission.PUSH, key) && !after.isAllowed(Permission.PUSH, key)))
                 .map(login -> PromQl.quote(login.job()) + " (last at " + login.time() + ")")
                 .toList();
         return jobs.isEmpty()

@@ -9,6 +9,7 @@ import dev.quorumgate.common.yaml.YamlFile;
 import dev.quorumgate.common.yaml.YamlMapping;
 import dev.quorumgate.state.rules.FailureCondition;
 import dev.quorumgate.state.rules.Grant;
+import dev.quorumgate.state.rules.Permission;
 import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.SourceLines;
@@ -22,8 +23,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Parses and validates a rules document, which {@code docs/reference/rules.md} describes, and enforces its limits. */
@@ -172,16 +175,31 @@ public final class RulesParser {
         }
     }
 
-    /** The first access entry closes all groups, which is more than a file with a scope may do. */
+    /**
+     * Two kinds of access entry affect all clients, which is more than a file with a scope may do. The first entry closes
+     * all groups, and the first that lets anonymous clients read ends the challenge for a password.
+     */
     private void checkScopedAccess(Scopes scopes) {
-        if (grants.places.stream()
-                .noneMatch(place -> scopes.scopeOf(place.file).matchers().isEmpty())) {
-            grants.places.stream()
-                    .findFirst()
-                    .ifPresent(
-                            place -> errorLines.add(
-                                    place.toError(
-                                            "access: this entry would lock out the clients of all other groups; the file that sets the scopes needs an access section first")));
+        requireUnrestrictedPrecedent(
+                scopes,
+                any -> true,
+                "would lock out the clients of all other groups; the file that sets the scopes needs an access section first");
+        requireUnrestrictedPrecedent(
+                scopes,
+                grant -> grant.user().equals(Grant.ANONYMOUS) && grant.allows(Permission.SCRAPE),
+                "would open the web UI and scrapes to clients without credentials; the file that sets the scopes needs such an entry first");
+    }
+
+    private void requireUnrestrictedPrecedent(Scopes scopes, Predicate<Grant> kind, String effect) {
+        List<Place> places = IntStream.range(0, grants.values.size())
+                .filter(i -> kind.test(grants.values.get(i)))
+                .mapToObj(grants.places::get)
+                .toList();
+        if (!places.isEmpty()
+                && places.stream()
+                        .noneMatch(
+                                place -> scopes.scopeOf(place.file).matchers().isEmpty())) {
+            errorLines.add(places.get(0).toError("access: this entry " + effect));
         }
     }
 

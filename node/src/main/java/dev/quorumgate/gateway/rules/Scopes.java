@@ -100,7 +100,17 @@ final class Scopes {
                         + " this file, " + scope + ", also depends on the label " + name);
             }
         }
-        return rule.withSelector(confine(rule.selector(), scope));
+        Rule confined = rule.withSelector(confine(rule.selector(), scope));
+        for (String job : scope.matchers().isEmpty() ? List.<String>of() : confined.expectedJobs()) {
+            // Until the job has run, a check with this key stands in for it.
+            GroupingKey expected = confined.selector().narrowToJob(job).commonKey();
+            if (!scope.matches(expected)) {
+                throw new OutOfScopeException(
+                        "match: the schedule expects " + expected + ", which is outside the scope of this file, "
+                                + scope + "; add a value for each label of the scope");
+            }
+        }
+        return confined;
     }
 
     static Grant confine(Grant grant, GroupSelector scope) throws OutOfScopeException {

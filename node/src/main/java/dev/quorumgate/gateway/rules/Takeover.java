@@ -4,11 +4,13 @@ import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.state.rules.Rule;
 import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.rules.SourceLines;
 import dev.quorumgate.state.view.Group;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,12 +35,13 @@ public record Takeover(String file, String cause, String setting, String otherFi
         Map<Takeover, List<GroupingKey>> found = new LinkedHashMap<>();
         if (newRules.lines().rules().stream().anyMatch(SourceLines.Line::hasFile)) {
             // Most groups share their matching rules with many others.
+            Map<Rule, Map<String, Object>> values = new IdentityHashMap<>();
             Map<List<List<Integer>>, List<Takeover>> byMatches = new HashMap<>();
             for (Group group : groups) {
                 List<Integer> before = Ints.asList(oldRules.index().findMatches(group.key()));
                 List<Integer> after = Ints.asList(newRules.index().findMatches(group.key()));
                 byMatches
-                        .computeIfAbsent(List.of(before, after), any -> find(oldRules, before, newRules, after))
+                        .computeIfAbsent(List.of(before, after), any -> find(oldRules, before, newRules, after, values))
                         .forEach(takeover -> found.computeIfAbsent(takeover, any -> new ArrayList<>())
                                 .add(group.key()));
             }
@@ -47,9 +50,14 @@ public record Takeover(String file, String cause, String setting, String otherFi
     }
 
     /** Compares the settings of a group, given the positions of its rules in both documents. */
-    private static List<Takeover> find(Rules oldRules, List<Integer> before, Rules newRules, List<Integer> after) {
-        Map<String, Decision> oldSettings = decide(oldRules, before);
-        Map<String, Decision> newSettings = decide(newRules, after);
+    private static List<Takeover> find(
+            Rules oldRules,
+            List<Integer> before,
+            Rules newRules,
+            List<Integer> after,
+            Map<Rule, Map<String, Object>> values) {
+        Map<String, Decision> oldSettings = decide(oldRules, before, values);
+        Map<String, Decision> newSettings = decide(newRules, after, values);
         List<Takeover> found = new ArrayList<>();
         for (String setting : Sets.union(newSettings.keySet(), oldSettings.keySet())) {
             Decision old = oldSettings.get(setting);
@@ -73,10 +81,11 @@ public record Takeover(String file, String cause, String setting, String otherFi
         return found;
     }
 
-    private static Map<String, Decision> decide(Rules rules, List<Integer> matches) {
+    private static Map<String, Decision> decide(
+            Rules rules, List<Integer> matches, Map<Rule, Map<String, Object>> values) {
         Map<String, Decision> settings = new LinkedHashMap<>();
         for (int position : matches) {
-            RuleKey.valuesOf(rules.list().get(position))
+            values.computeIfAbsent(rules.list().get(position), RuleKey::valuesOf)
                     .forEach((setting, value) -> settings.putIfAbsent(setting, new Decision(position, value)));
         }
         return settings;

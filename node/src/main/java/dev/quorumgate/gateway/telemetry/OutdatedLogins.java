@@ -1,7 +1,6 @@
 package dev.quorumgate.gateway.telemetry;
 
 import dev.quorumgate.cluster.model.OutdatedLogin;
-import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -10,17 +9,40 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Remembers which jobs still use no password or an old one, on a node that has passwords. Thread-safe. */
 public final class OutdatedLogins {
     private static final int ENTRIES_MAX = 10_000;
-    private static final int JOB_LENGTH_MAX = 200;
+    private static final int KEY_BYTES_MAX = 2 << 20;
 
-    /** Bounds the memory of an entry. Of a longer grouping key, only the job is kept. */
-    private static final int KEY_BYTES_MAX = 256;
+    // Separate tables, so that anonymous clients cannot evict a job whose password is about to be removed.
+    private final Table anonymous = new Table();
+    private final Table withOldPassword = new Table();
 
-    /** The entries by their ID, oldest first. */
-    private final Map<List<String>, OutdatedLogin> entries = new LinkedHashMap<>();
+    /** Keeps the latest entries, within a limit on their number and on the total size of their keys. */
+    private static final class Table {
+        private final Map<List<String>, OutdatedLogin> oldestFirst = new LinkedHashMap<>();
+        private long keyBytes;
+
+        void add(OutdatedLogin login) {
+            remove(login.id());
+            oldestFirst.put(login.id(), login);
+            keyBytes += sizeOf(login);
+            while (oldestFirst.size() > ENTRIES_MAX || keyBytes > KEY_BYTES_MAX) {
+                remove(oldestFirst.keySet().iterator().next());
+            }
+        }
+
+        private void remove(List<String> id) {
+            OutdatedLogin removed = oldestFirst.remove(id);
+            keyBytes -= removed == null ? 0 : sizeOf(removed);
+        }
+
+        private static int sizeOf(OutdatedLogin login) {
+            return login.key().map(key -> key.encoded().length).orElse(0);
+        }
+    }
 
     OutdatedLogins(PrometheusRegistry registry) {
         GaugeWithCallback.builder()
@@ -44,8 +66,7 @@ public final class OutdatedLogins {
     }
 
     public void recordPush(String user, GroupingKey key) {
-        boolean isShort = key.encoded().length <= KEY_BYTES_MAX && key.job().length() <= JOB_LENGTH_MAX;
-        record(user, Optional.of(isShort ? key : GroupingKey.ofJob(Utf16.truncate(key.job(), JOB_LENGTH_MAX))));
+        record(user, Optional.of(key));
     }
 
     public void recordRequest(String user) {
@@ -54,14 +75,12 @@ public final class OutdatedLogins {
 
     private synchronized void record(String user, Optional<GroupingKey> key) {
         OutdatedLogin login = new OutdatedLogin(user, key, Instant.now());
-        entries.remove(login.id());
-        entries.put(login.id(), login);
-        if (entries.size() > ENTRIES_MAX) {
-            entries.remove(entries.keySet().iterator().next());
-        }
+        (login.isAnonymous() ? anonymous : withOldPassword).add(login);
     }
 
     public synchronized List<OutdatedLogin> entries() {
-        return List.copyOf(entries.values());
+        return Stream.of(anonymous, withOldPassword)
+                .flatMap(table -> table.oldestFirst.values().stream())
+                .toList();
     }
 }

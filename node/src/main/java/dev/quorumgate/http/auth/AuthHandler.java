@@ -88,7 +88,6 @@ public final class AuthHandler implements Handler {
                                 instanceof InetSocketAddress peer
                         && proxies.stream().anyMatch(range -> range.contains(peer.getAddress()))
                 ? request.getHeaders().getValuesList(PROXY_USER_HEADER).stream()
-                        .filter(user -> !user.isEmpty())
                         .map(AuthHandler::decodeUtf8)
                         .toList()
                 : List.of();

@@ -172,6 +172,7 @@ public final class RequestAuthenticator implements AutoCloseable {
     private static boolean isValidProxyUser(List<String> values) {
         String user = values.get(0);
         return values.size() == 1
+                && !user.isEmpty()
                 && user.length() <= PROXY_USER_LENGTH_MAX
                 && !user.equals(Grant.EVERYONE)
                 && !user.equals(Grant.ANONYMOUS);

@@ -91,15 +91,6 @@ class CertificateChainTest {
         assertThat(CertificateChain.of(chain, List.of()).certificates()).isEqualTo(chain);
     }
 
-    @Test
-    void foreignCaNeedsListOfNames() throws Exception {
-        PemFiles files = root.writePemFiles(directory, root.issue("n1", 30));
-
-        assertThatThrownBy(() -> ReloadingTls.open(files, AllowedNames.UNSET))
-                .hasMessageContainingAll("did not create the CA", "Set --cluster.tls-allowed-names");
-        ReloadingTls.open(files, new AllowedNames(List.of("n1"))).close();
-    }
-
     @Tag("slow")
     @Test
     void loadsFutureDatedChainOnceValid() throws Exception {

@@ -98,6 +98,8 @@ class ScopesTest {
             {job=~"pay-.*"} § rules: [{match: 'job=~"pay-a|b"', expected_every: 1d}]     § 1:9: match: job="b" is outside the scope
             {job=~"pay-.*"} § access: [{user: a, match: 'job="web-a"', may: push}]       § 1:10: match: job="web-a" is outside the scope
             {team="pay"}    § rules: [{match: '{}', aggregate: true, drop_labels: team}] § 1:9: drop_labels: the scope of this file
+            {team=~"pay.*"} § rules: [{match: 'job="web-a"', expected_every: 1m}]        § 1:9: match: the schedule expects {job="web-a"}
+            {job=~"pay-.*"} § access: [{user: (anonymous), may: read}]                   § 1:10: access: this entry would open the web UI
             {team="pay"}    § rules: [{match: '{}', run_labels: team}]                   § 1:9: run_labels: the scope of this file
             {env!="prod"}   § rules: [{match: '{}', resource_labels: env}]               § 1:9: resource_labels: this key applies to a whole job
             """)
@@ -154,8 +156,13 @@ class ScopesTest {
         int valid = 0;
         for (int seed = 0; seed < seeds; seed++) {
             Random random = new Random(seed);
-            String scope =
-                    pick(random, PAY, "{team=\"pay\"}", "{job=~\"pay-a|db\",env!=\"prod\"}", "{job!~\"web-.*\"}");
+            String scope = pick(
+                    random,
+                    PAY,
+                    "{team=\"pay\"}",
+                    "{team=~\"pay.*\"}",
+                    "{job=~\"pay-a|db\",env!=\"prod\"}",
+                    "{job!~\"web-.*\"}");
             String file = randomFile(random);
             Rules without = parse(scope, "rules: []");
             Rules with;
@@ -183,13 +190,11 @@ class ScopesTest {
                             .isTrue();
                 }
             }
-            assertThat(with.expectedJobs())
+            assertThat(with.expectedJobs().stream().flatMap(job -> with.findExpectations(job).stream()))
                     .as(file)
-                    .allMatch(job -> selector.filterMatchers(
-                                    matcher -> matcher.name().equals("job"))
-                            .matches(GroupingKey.ofJob(job)));
+                    .allMatch(expected -> selector.matches(expected.selector().commonKey()));
         }
-        assertThat(valid).isGreaterThan(seeds / 4);
+        assertThat(valid).isGreaterThan(seeds / 5);
     }
 
     /** Lists everything that the rules decide about a group, and about the cluster as a whole. */

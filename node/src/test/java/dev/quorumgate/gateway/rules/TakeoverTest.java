@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
+import dev.quorumgate.state.command.LogFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: no file silently changes the groups of another, and a team's changes to its own groups need no confirmation. */
 class TakeoverTest {
@@ -92,5 +94,21 @@ class TakeoverTest {
         assertThat(scene.runCli("group", "get", "--job=pay-settle", "-g", "instance=a", "-o", "json")
                         .out())
                 .contains("rule payments.yml:2 ");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"scopes: {}", "access: [{user: '*', may: read}]"})
+    void scopesAndReadNeedAllMembersUpgraded(String text) throws IOException {
+        try (JobFixture mixed = new JobFixture(new TestServer.Builder())) {
+            mixed.server.log.useFormat(LogFormat.OLDEST_WRITTEN);
+            write("zz-defaults.yml", text.replace("{}", "{payments.yml: '{}'}"));
+
+            assertThat(mixed.runCli("rules", "diff", directory.toString()).err())
+                    .contains("0.8.0 or later on all members");
+            assertThat(mixed.runCli("rules", "apply", directory.toString(), "--yes")
+                            .exitCode())
+                    .isEqualTo(6);
+            assertThat(mixed.server.log.commands()).isEmpty();
+        }
     }
 }

@@ -117,6 +117,7 @@ class PeopleAndPasswordsTest {
         String open = "access: [{user: (anonymous), match: '%s', may: push}]";
         server.applyRules(open.formatted("{}"));
         push("erp-1/site/a");
+        push("erp-1/site/b");
         push("erp-2/site/b");
         Path file = Files.writeString(directory.resolve("rules.yml"), open.formatted("{site=\"b\"}"));
 
@@ -173,6 +174,7 @@ class PeopleAndPasswordsTest {
                 .isEqualTo(200);
         assertThat(server.get("/").status()).isEqualTo(401);
         assertThat(server.get("/", header, "X-Forwarded-User: alice").status()).isEqualTo(400);
+        assertThat(server.get("/", header, "X-Forwarded-User:").status()).isEqualTo(400);
         assertThat(server.get("/", "X-Forwarded-User: (anonymous)").status()).isEqualTo(400);
         assertThat(push("pay-1", authHeader("pay:old"))).isEqualTo(200);
     }

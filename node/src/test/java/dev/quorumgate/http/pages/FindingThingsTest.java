@@ -56,6 +56,7 @@ class FindingThingsTest {
             job=pay-a env=dev        | 2 5
             {job="pay-b",env="prod"} | 1 3 5
             pay-a grace              | 1 2
+            job=pay-a grace=2h       | 2
             unknown                  |
             env="                    | 1 2 3
             """)

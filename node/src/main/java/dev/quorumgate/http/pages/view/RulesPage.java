@@ -19,7 +19,6 @@ import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import dev.quorumgate.state.view.ActiveRules;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -158,9 +157,9 @@ public record RulesPage(
     private static boolean isOwnFile(String file, Rules rules, Permissions permissions) {
         SourceLines lines = rules.lines();
         if (!lines.scopes().isEmpty()) {
-            return lines.isRestricted(file)
-                    && permissions.canReadAllDetails(
-                            Objects.requireNonNull(lines.scopes().get(file)));
+            return Optional.ofNullable(lines.scopes().get(file))
+                    .filter(permissions::canReadAllDetails)
+                    .isPresent();
         }
         List<GroupSelector> selectors = rules.selectors().toList();
         List<SourceLines.Line> places =
