@@ -3,9 +3,11 @@
 @import dev.quorumgate.http.pages.view.PageLayout
 @import dev.quorumgate.http.pages.view.Paging
 @import java.util.List
+@import java.util.function.Predicate
 @param PageLayout frame
 @param String search
 @param List<OutdatedLogin> rows
+@param Predicate<OutdatedLogin> hasRunSince
 @param Paging paging
 @param List<String> unreachableMembers
 @template.layout(frame = frame, title = "Credentials", content = @`
@@ -23,14 +25,14 @@
 <tbody>
 @for(var login : rows)
 <tr data-key="${String.join(":", login.id())}">
-<th scope="row" class="what">@if(login.key().isPresent())<a href="${Links.jobUrl(login.job())}">${login.job()}</a>@else<span class="muted">any request, including scrapes</span>@endif</th>
+<th scope="row" class="what">@if(login.key().isPresent())<a href="${Links.jobUrl(login.job())}">${login.job()}</a>@else<span class="muted">all requests of this user</span>@endif</th>
 <td data-label="Credentials">@if(login.isAnonymous())none@else an old password of <strong>${login.user()}</strong>@endif</td>
-<td data-label="Last used">@template.time(frame = frame, time = login.time())</td>
+<td data-label="Last used">@template.time(frame = frame, time = login.time())@if(hasRunSince.test(login)) <span class="muted">that group has since pushed with a current password</span>@endif</td>
 </tr>
 @endfor
 </tbody>
 </table>
 @template.paging(paging = paging, address = Links.buildUrl("credentials", "q", search))
 @endif
-<p class="note">A job has switched once it has run again after the time shown. Each node keeps its list until it restarts. <a href="docs?page=docs/security.md">More about passwords</a></p>
+<p class="note">A row shows the last such request of any sender of the job. Only the row for all requests of a user includes scrapes and deletions. Each node keeps its list until it restarts. <a href="docs?page=docs/security.md">More about passwords</a></p>
 `)

@@ -190,7 +190,8 @@ class TeamAlertsTest {
         Gateway legacy = new Gateway(URI.create("http://" + plaintext));
         Await.until(
                 "the plaintext port accepts pushes",
-                () -> legacy.push("/job/mail-1", "m 1\n").status() == 200);
+                () -> Shell.run(List.of("curl", "-fs", legacy.url() + "/ping/job/mail-1"))
+                        .succeeded());
         FutureTask<Void> pushes = new FutureTask<>(() -> pushUntil(isDone, cluster.allNodes(), legacy));
         new Thread(pushes).start();
         Files.writeString(web, "basic_auth_users: {payments: " + HASH_OF_SECRET + "}");

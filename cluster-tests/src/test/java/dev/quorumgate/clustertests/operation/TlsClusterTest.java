@@ -91,7 +91,7 @@ public class TlsClusterTest {
         // The client must trust the new CA, or it would reject the node before the node can reject it.
         Cli outdated = operatorCli(cluster, old, "olga")
                 .withEnv("QUORUMGATE_TLS_CA_FILE", next.ca().toString());
-        assertAuthenticationFails(outdated.run("status", LONG_TIMEOUT), "does not accept this node's certificate");
+        assertAuthenticationFails(outdated.run("status", LONG_TIMEOUT), "does not accept our certificate");
         scenario.stopAndVerify();
     }
 
@@ -143,10 +143,10 @@ public class TlsClusterTest {
                 .withEnv("QUORUMGATE_TLS_KEY_FILE", untrusted.key("olga").toString());
 
         assertAuthenticationFails(anonymous.run("status", LONG_TIMEOUT), "needs a client certificate");
-        assertAuthenticationFails(untrustedCli.run("status", LONG_TIMEOUT), "does not accept this node's certificate");
+        assertAuthenticationFails(untrustedCli.run("status", LONG_TIMEOUT), "does not accept our certificate");
         assertAuthenticationFails(
                 operatorCli(cluster, operators, "expired").run("status", LONG_TIMEOUT),
-                "does not accept this node's certificate");
+                "does not accept our certificate");
         assertAuthenticationFails(
                 operatorCli(cluster, untrusted, "olga").run("status", LONG_TIMEOUT), "is not signed by a CA in");
         assertThat(plaintextCli.run("status").exitCode()).isIn(UNREACHABLE, AUTHENTICATION);
@@ -221,7 +221,7 @@ public class TlsClusterTest {
                 Files.readString(members.ca()) + Files.readString(untrusted.ca()));
         changed.start();
 
-        changed.log().awaitMessage("does not accept this node's certificate");
+        changed.log().awaitMessage("does not accept our certificate");
         for (ClusterNode other : cluster.nodesExcept(changed)) {
             other.log().awaitMessage("admin port: rejected a connection from 127.0.0.1:");
             other.log().awaitMessage("the certificate of CN=n2, issued by CN=Quorumgate authority");

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Grant;
+import dev.quorumgate.state.view.StateView;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +19,9 @@ import java.util.Optional;
 public record OutdatedLogin(String user, Optional<GroupingKey> key, Instant time) {
     private static final int JOB_LENGTH_MAX = 200;
 
+    /** Allows for the clocks of different members, and for the time that it takes to collect their lists. */
+    private static final Duration RUN_MARGIN = Duration.ofSeconds(10);
+
     /** Returns the job's name, shortened to fit in a label or a row. */
     public String job() {
         return Utf16.truncate(key.map(GroupingKey::job).orElse(""), JOB_LENGTH_MAX);
@@ -24,6 +29,13 @@ public record OutdatedLogin(String user, Optional<GroupingKey> key, Instant time
 
     public boolean isAnonymous() {
         return user.equals(Grant.ANONYMOUS);
+    }
+
+    /** Returns whether the same group has had a later push, which then had current credentials. */
+    public boolean hasRunSince(StateView view) {
+        return key.map(view.byKey()::get)
+                .filter(group -> Instant.ofEpochSecond(0, group.lastRunNanos()).isAfter(time.plus(RUN_MARGIN)))
+                .isPresent();
     }
 
     /** Returns what a later entry has in common with the entry that it replaces. */

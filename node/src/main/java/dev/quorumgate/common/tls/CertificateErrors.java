@@ -51,7 +51,7 @@ final class CertificateErrors {
         }
         if (message.contains("xtended key usage")) {
             return "the certificate of " + name
-                    + " is not valid for both sides of a connection: its extendedKeyUsage must have "
+                    + " has the wrong extendedKeyUsage: an operator's needs clientAuth, and a node's needs "
                     + "serverAuth and clientAuth, like one from 'quorumgate tls node'";
         }
         return "the certificate of " + name + " is invalid: " + message;

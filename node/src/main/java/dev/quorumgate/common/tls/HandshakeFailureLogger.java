@@ -80,8 +80,9 @@ public final class HandshakeFailureLogger {
             return Optional.of("it has no certificate");
         }
         if (message.contains(ALERT)) {
-            return Optional.of("the other side does not accept this node's certificate ("
-                    + message.substring(message.indexOf(ALERT) + ALERT.length()) + "); its log has the reason");
+            return Optional.of("the other side does not accept our certificate ("
+                    + message.substring(message.indexOf(ALERT) + ALERT.length())
+                    + "); its log has the reason, such as an unknown CA or a name that is not allowed");
         }
         if (failure.getClass().getSimpleName().equals("NotSslRecordException")) {
             return Optional.of("it does not speak TLS");

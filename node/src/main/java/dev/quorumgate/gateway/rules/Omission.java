@@ -104,17 +104,14 @@ public record Omission(String file, String subject, String consequence, String p
 
     /** When a single file becomes a directory, only a lost user shows that a team's file is missing. */
     private static List<String> findUsersLostBySplit(Rules oldRules, Rules newRules) {
-        return hasFiles(oldRules) || !hasFiles(newRules) || newRules.access().isEmpty()
+        return RulesText.hasFiles(oldRules.text())
+                        || !RulesText.hasFiles(newRules.text())
+                        || newRules.access().isEmpty()
                 ? List.of()
                 : oldRules.access().stream()
                         .map(Grant::user)
                         .filter(user -> newRules.grantsOf(user).isEmpty())
                         .toList();
-    }
-
-    private static boolean hasFiles(Rules rules) {
-        return RulesText.split(rules.text()).stream()
-                .anyMatch(part -> !part.file().isEmpty());
     }
 
     private static <T> void addFilesOfLostEntries(

@@ -60,7 +60,7 @@ public enum RuleKey {
                 : isSetIn(rule) ? List.of(name()) : List.of();
     }
 
-    /** Returns the value of each of a rule's settings, by its name in messages. */
+    /** Returns the value of each of a rule's settings and limits, by its name in messages. */
     static Map<String, Object> valuesOf(Rule rule) {
         Map<String, Object> values = new LinkedHashMap<>();
         for (RuleKey key : values()) {
@@ -72,6 +72,8 @@ public enum RuleKey {
                         .ifPresent(value -> values.put(key == TIMING ? "schedule" : key.yamlKeyIn(rule), value));
             }
         }
+        // Limits add up instead of overriding each other, so each one is a setting of its own.
+        describe(rule, any -> false).forEach(limit -> values.put(limit, rule.selector()));
         return values;
     }
 

@@ -156,6 +156,11 @@ public final class RulesText {
         return parts;
     }
 
+    /** Returns whether a document consists of named files. */
+    public static boolean hasFiles(String text) {
+        return HEADER_LINE.matcher(text).find();
+    }
+
     /** Prefixes a line of an {@link InvalidRulesException} with the file or directory that the text came from. */
     public static String locateError(String source, String error) {
         boolean isInDirectory = !LINE_AND_COLUMN.matcher(error).lookingAt() && Files.isDirectory(Path.of(source));

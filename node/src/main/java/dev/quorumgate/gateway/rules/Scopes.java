@@ -146,6 +146,9 @@ final class Scopes {
                             + " is outside the scope of this file, " + scope);
                 }
             }
+            if (matcher.excludes(limit)) {
+                throw new OutOfScopeException("match: " + matcher + " is outside the scope of this file, " + scope);
+            }
             isImplied |= !values.isEmpty() && values.stream().allMatch(limit::matches);
         }
         return isImplied;

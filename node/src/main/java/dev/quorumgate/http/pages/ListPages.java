@@ -25,7 +25,6 @@ import dev.quorumgate.http.pages.view.RulesPage;
 import dev.quorumgate.http.pages.view.TrashPage;
 import dev.quorumgate.http.server.QueryParameters;
 import dev.quorumgate.metrics.format.NameRules;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.select.InvalidParameterException;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
 import io.javalin.http.Context;
@@ -128,18 +127,18 @@ final class ListPages {
         }
     }
 
-    static void sendCredentialsPage(Context ctx, PageLayout layout, ClusterView members, Permissions permissions)
+    static void sendCredentialsPage(Context ctx, PageLayout layout, ClusterView members, PageData data)
             throws IOException, InvalidParameterException, SelectorTooExpensiveException {
         String search = readSearchParameter(ctx);
         List<OutdatedLogin> logins = SearchQuery.of(search)
                 .filterLogins(members.outdatedLogins().stream()
-                        .filter(new Redactor(permissions)::canSee)
+                        .filter(new Redactor(data.permissions())::canSee)
                         .toList());
         PageResponse.send(
                 ctx,
                 200,
                 PageRenderer.renderCredentials(
-                        layout, search, logins, parseOffset(ctx), members.unreachableMemberNames()));
+                        layout, data.stateView(), search, logins, parseOffset(ctx), members.unreachableMemberNames()));
     }
 
     void sendTrashPage(Context ctx, PageLayout layout, PageData data)

@@ -197,6 +197,18 @@ public final class LabelMatcher {
         return alternatives().stream().anyMatch(Glob::isLiteral);
     }
 
+    /** Returns true if no value satisfies both matchers, because they require different beginnings, and false if in doubt. */
+    public boolean excludes(LabelMatcher other) {
+        return name.equals(other.name)
+                && !alternatives().isEmpty()
+                && !other.alternatives().isEmpty()
+                && alternatives().stream()
+                        .map(Glob::prefix)
+                        .noneMatch(own -> other.alternatives().stream()
+                                .map(Glob::prefix)
+                                .anyMatch(prefix -> own.startsWith(prefix) || prefix.startsWith(own)));
+    }
+
     /** Returns a matcher for one value of the same label. */
     LabelMatcher narrowTo(String literal) {
         return new LabelMatcher(name, Operator.EQUAL, literal, Optional.empty());

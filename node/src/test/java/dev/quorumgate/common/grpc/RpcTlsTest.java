@@ -167,7 +167,7 @@ class RpcTlsTest {
                 MutualTls.loadForClient(operatorCa.caCerts(), Optional.empty()).trustManager());
 
         assertThat(handshakeFailureReason(Optional.of(untrustedClient)))
-                .hasValueSatisfying(reason -> assertThat(reason).contains("does not accept this node's certificate"));
+                .hasValueSatisfying(reason -> assertThat(reason).contains("does not accept our certificate"));
     }
 
     /** A TLS 1.2 session can be resumed for hours without another check by the trust manager. */

@@ -98,6 +98,7 @@ class ScopesTest {
             {job=~"pay-.*"} § rules: [{match: 'job=~"pay-a|b"', expected_every: 1d}]     § 1:9: match: job="b" is outside the scope
             {job=~"pay-.*"} § access: [{user: a, match: 'job="web-a"', may: push}]       § 1:10: match: job="web-a" is outside the scope
             {team="pay"}    § rules: [{match: '{}', aggregate: true, drop_labels: team}] § 1:9: drop_labels: the scope of this file
+            {job=~"pay-.*"} § rules: [{match: 'job=~"web-.*"', grace: 1h}]               § 1:9: match: job=~"web-.*" is outside the scope
             {team=~"pay.*"} § rules: [{match: 'job="web-a"', expected_every: 1m}]        § 1:9: match: the schedule expects {job="web-a"}
             {job=~"pay-.*"} § access: [{user: (anonymous), may: read}]                   § 1:10: access: this entry would open the web UI
             {team="pay"}    § rules: [{match: '{}', run_labels: team}]                   § 1:9: run_labels: the scope of this file

@@ -51,6 +51,7 @@ class TakeoverTest {
             analytics.yml | {match: '{job=~".*-settle"}', labels: {team: ads}}        | label team
             analytics.yml | {match: '{instance!=""}', expire_after: 1h}               | expire_after
             web.yml       | {match: '{instance!=""}', aggregate: true}                | aggregate
+            web.yml       | {match: '{instance!=""}', max_groups: 0}                 | max_groups: 0
             analytics.yml | {match: '{}', schedule: '0 3 * * *'}                      | schedule
             web.yml       | {match: '{}', schedule: '0 3 * * *'}                      |
             analytics.yml | {match: '{job=~".*-settle"}', labels: {team: payments}}   |

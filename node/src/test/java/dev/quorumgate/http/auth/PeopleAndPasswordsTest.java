@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -107,6 +108,11 @@ class PeopleAndPasswordsTest {
         assertThat(server.get("/credentials", authHeader("prometheus:new")).text())
                 .contains("erp-1")
                 .doesNotContain("pay-late");
+
+        assertThat(server.get("/credentials", OPS).text()).doesNotContain("has since pushed");
+        server.log.useClock(() -> Instant.now().plusSeconds(60));
+        push("pay-late", authHeader("pay:new"));
+        assertThat(server.get("/credentials", OPS).text()).containsOnlyOnce("has since pushed");
 
         writeUsers(hash("new"), "");
         await().until(() -> push("pay-late", authHeader("pay:old")) == 401);

@@ -107,7 +107,7 @@ final class AccessCheck {
                             + (membersByAuth.keySet().stream().allMatch(AuthenticationConfig::identifiesClients)
                                     ? ""
                                     : "; a member without users serves all groups to everybody"),
-                    "give all nodes the same users and the same client_auth_type in --web.config.file");
+                    "give all nodes the same users, client_auth_type and auth_proxy_addresses in --web.config.file");
         } else if (hasUniformHashes) {
             findings.addOk(
                     ACCESS, "cluster", summary + (userCheck.users().isEmpty() ? "; there are no access rules" : ""));

@@ -55,6 +55,10 @@ abstract class RulesFileCommand extends RulesChangeCommand {
 
     final ApplyRulesReply sendAndPrintWarnings(ApplyRulesRequest.Builder request) throws Exception {
         ApplyRulesReply reply = sendRules(file, request, expectedVersion());
+        if (RulesText.hasFiles(reply.getPreviousText()) && !RulesText.hasFiles(request.getText())) {
+            printMessage(
+                    "warning: the cluster's rules have several files, and this file replaces all of them; to change one, pass the whole directory");
+        }
         printWarnings(reply);
         if (request.getDryRun() && reply.getNeedsConfirmation()) {
             printMessage("warning: these rules lock clients out, so 'rules apply' needs --yes;"

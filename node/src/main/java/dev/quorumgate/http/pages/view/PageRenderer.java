@@ -20,6 +20,7 @@ import dev.quorumgate.http.pages.templates.JtestatusGenerated;
 import dev.quorumgate.http.pages.templates.JtetrashGenerated;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.StateView;
 import gg.jte.html.HtmlTemplateOutput;
 import gg.jte.html.OwaspHtmlTemplateOutput;
 import gg.jte.output.StringOutput;
@@ -75,13 +76,21 @@ public final class PageRenderer {
     /** Renders a page of the jobs that still use no password or an old one. */
     public static byte[] renderCredentials(
             PageLayout layout,
+            StateView view,
             String search,
             List<OutdatedLogin> logins,
             long offset,
             List<String> unreachableMembers) {
         Paging paging = new Paging(offset, logins.size());
-        return renderToBytes(out ->
-                JteloginsGenerated.render(out, null, layout, search, paging.slice(logins), paging, unreachableMembers));
+        return renderToBytes(out -> JteloginsGenerated.render(
+                out,
+                null,
+                layout,
+                search,
+                paging.slice(logins),
+                login -> login.hasRunSince(view),
+                paging,
+                unreachableMembers));
     }
 
     public static byte[] renderTrash(PageLayout layout, TrashPage page) {
