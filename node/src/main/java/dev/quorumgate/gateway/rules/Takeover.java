@@ -35,7 +35,7 @@ public record Takeover(String file, String cause, String setting, String otherFi
         Map<Takeover, List<GroupingKey>> found = new LinkedHashMap<>();
         if (newRules.lines().rules().stream().anyMatch(SourceLines.Line::hasFile)) {
             // Most groups share their matching rules with many others.
-            Map<Rule, Map<String, Object>> values = new IdentityHashMap<>();
+            IdentityHashMap<Rule, Map<String, Object>> values = new IdentityHashMap<>();
             Map<List<List<Integer>>, List<Takeover>> byMatches = new HashMap<>();
             for (Group group : groups) {
                 List<Integer> before = Ints.asList(oldRules.index().findMatches(group.key()));
@@ -55,7 +55,7 @@ public record Takeover(String file, String cause, String setting, String otherFi
             List<Integer> before,
             Rules newRules,
             List<Integer> after,
-            Map<Rule, Map<String, Object>> values) {
+            IdentityHashMap<Rule, Map<String, Object>> values) {
         Map<String, Decision> oldSettings = decide(oldRules, before, values);
         Map<String, Decision> newSettings = decide(newRules, after, values);
         List<Takeover> found = new ArrayList<>();
@@ -82,7 +82,7 @@ public record Takeover(String file, String cause, String setting, String otherFi
     }
 
     private static Map<String, Decision> decide(
-            Rules rules, List<Integer> matches, Map<Rule, Map<String, Object>> values) {
+            Rules rules, List<Integer> matches, IdentityHashMap<Rule, Map<String, Object>> values) {
         Map<String, Decision> settings = new LinkedHashMap<>();
         for (int position : matches) {
             values.computeIfAbsent(rules.list().get(position), RuleKey::valuesOf)

@@ -17,7 +17,8 @@ public final class PromQl {
     /** Returns a string literal. It also escapes the characters that a YAML file cannot contain as text. */
     public static String quote(String text) {
         StringBuilder quoted = new StringBuilder("\"");
-        for (char c : text.toCharArray()) {
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
             if (c == '"' || c == '\\') {
                 quoted.append('\\').append(c);
             } else if (c == '\n') {

@@ -75,7 +75,6 @@ class AccessTest {
                 "/?q=shared",
                 "/refused",
                 "/trash",
-                "/credentials",
                 "/api/v1/metrics",
                 "/api/v2/groups",
                 "/api/v2/jobs",

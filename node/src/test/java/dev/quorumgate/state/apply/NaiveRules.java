@@ -200,7 +200,12 @@ final class NaiveRules {
                 ? List.of(GroupSelector.ALL)
                 : rules.access().stream()
                         .filter(grant -> List.of(user, "*").contains(grant.user())
-                                && !Collections.disjoint(grant.permissions(), List.of(permission, Permission.ADMIN)))
+                                && !Collections.disjoint(
+                                        grant.permissions(),
+                                        List.of(
+                                                permission,
+                                                Permission.ADMIN,
+                                                permission == Permission.SCRAPE ? Permission.READ : permission)))
                         .map(Grant::selector)
                         .toList();
     }
