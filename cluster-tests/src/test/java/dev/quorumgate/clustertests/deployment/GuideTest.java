@@ -52,6 +52,7 @@ class GuideTest {
             "Replace a member",
             "From one node to three",
             "Scheduled backups",
+            "Keep the rules in Git",
             "Restore a cluster",
             "Ports below 1024");
     private static final List<String> IN_TRY_DEB = List.of("Thread dumps, heap dumps and profiles");

@@ -226,6 +226,21 @@ class WrapperTest {
         assertThat(failure("output")).contains("last words", "received SIGTERM");
     }
 
+    /** The delays cover the start of the helper processes, which a signal can still end. */
+    @ParameterizedTest
+    @MethodSource(SHELLS)
+    void aSignalToTheWholeGroupAtAnyMomentOfTheStartEndsTheWrapper(String shell) throws Exception {
+        run(shell, """
+                mkdir early && export TMPDIR=early LC_ALL=C
+                for delay in $(seq 0.005 0.002 0.07); do
+                  timeout --preserve-status -k 30 $delay env -u QUORUMGATE_URL RUN $JOB -- sleep 1 2>/dev/null; echo $?
+                done
+                """);
+
+        // A signal that falls between two processes can be missed, but never replaces the job's own exit code.
+        assertThat(read("out").lines()).contains("143").isSubsetOf("143", "0");
+    }
+
     @ParameterizedTest
     @MethodSource(SHELLS)
     void aSlowReaderGetsAllOutputBeforeTheWrapperExits(String shell) throws Exception {

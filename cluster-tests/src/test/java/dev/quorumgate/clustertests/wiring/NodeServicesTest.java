@@ -45,7 +45,7 @@ class NodeServicesTest {
 
     /** The metrics that need a certificate, other members, an alarm or a missed run. */
     private static final String CONDITIONAL_METRICS =
-            "quorumgate_(anonymous_.*|certificate_.*|raft_follower_.*|raft_leaderless_.*|raft_link_broken|alarm|job_overdue_seconds)";
+            "quorumgate_(anonymous_.*|old_password_.*|certificate_.*|raft_follower_.*|raft_leaderless_.*|raft_link_broken|alarm|job_overdue_seconds)";
 
     private final String otlpAddress = "127.0.0.1:" + FreePorts.allocate();
     private ClusterNode node;
