@@ -1,13 +1,14 @@
 package dev.quorumgate.gateway.jobs;
 
 import dev.quorumgate.common.tree.TopK;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 
 /**
  * Selects the problems of a job that get an alert. The problems that began last come first, so a new one always has an
@@ -63,18 +64,21 @@ final class AlertProblems {
     }
 
     private void addMissedRuns() {
-        Map<List<?>, List<CheckSummary>> shared = new LinkedHashMap<>();
-        evaluation
-                .missedChecks()
-                .forEach(check -> check.trouble()
-                        .sharedAlert()
-                        .ifPresentOrElse(
-                                id -> shared.computeIfAbsent(id, any -> new ArrayList<>())
-                                        .add(check),
-                                () -> addMissedRun(List.of(check), check)));
-        shared.values()
-                .forEach(checks -> addMissedRun(
-                        checks, Collections.min(checks, Comparator.comparingLong(CheckSummary::deadlineSeconds))));
+        List<CheckSummary> missed = evaluation.missedChecks();
+        Map<List<?>, IntStream.Builder> shared = new LinkedHashMap<>();
+        for (int i = 0; i < missed.size(); i++) {
+            CheckSummary check = missed.get(i);
+            Optional<List<?>> alert = check.trouble().sharedAlert();
+            if (alert.isPresent()) {
+                shared.computeIfAbsent(alert.get(), any -> IntStream.builder()).add(i);
+            } else {
+                addMissedRun(List.of(check), check);
+            }
+        }
+        for (IntStream.Builder positions : shared.values()) {
+            List<CheckSummary> checks = CheckSummaries.selectAt(missed, positions.build());
+            addMissedRun(checks, Collections.min(checks, Comparator.comparingLong(CheckSummary::deadlineSeconds)));
+        }
         List<CheckSummary> wholeJob = evaluation.checksOfMissedJobWideRun();
         if (!wholeJob.isEmpty()) {
             addMissedRun(wholeJob, Collections.min(wholeJob, CheckSummary.LATEST_RUN));

@@ -170,6 +170,12 @@ record CheckSummary(
         return trouble != Trouble.NONE;
     }
 
+    /** Avoids hashing the policy. */
+    @Override
+    public int hashCode() {
+        return Long.hashCode(keyHash);
+    }
+
     long heapBytes() {
         return BYTES
                 + (long) ACTIVE_RUN_BYTES * activeRuns.size()

@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -47,10 +47,13 @@ record JobAdvisor(JobEvaluation evaluation, RunLabelAdvice runLabels) {
         if (setting.isEmpty()) {
             return suggestSchedule(checks);
         }
-        Set<Long> concerned =
-                runLabels.checks().stream().map(CheckSummary::keyHash).collect(Collectors.toSet());
-        return checks.stream()
-                .filter(check -> concerned.contains(check.check().key().labels().hash64()))
+        Map<Long, CheckRuns> byKeyHash = checks.stream()
+                .collect(Collectors.toMap(
+                        check -> check.check().key().labels().hash64(), check -> check, (first, any) -> first));
+        return runLabels.checks().stream()
+                .map(check -> byKeyHash.get(check.keyHash()))
+                .filter(Objects::nonNull)
+                .distinct()
                 .collect(Collectors.toMap(check -> check, any -> setting.get()));
     }
 

@@ -9,8 +9,10 @@ import dev.quorumgate.gateway.jobs.groups.JobGroups;
 import dev.quorumgate.gateway.jobs.groups.JobSnapshot;
 import dev.quorumgate.metrics.model.GroupingKey;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -30,15 +32,6 @@ final class JobChecks {
     record Table(HashIndex keyHashes, List<CheckSummary> summaries, long heapBytes) implements JobCache.Result {
         static final Table EMPTY = new Table(new HashIndex(0), List.of(), 0);
 
-        private static Table of(HashIndex keyHashes, List<CheckSummary> summaries, long bytesMax) {
-            long bytes = (long) HashIndex.BYTES_PER_HASH_MAX * keyHashes.capacity();
-            int count = 0;
-            while (count < summaries.size() && bytes + summaries.get(count).heapBytes() <= bytesMax) {
-                bytes += summaries.get(count++).heapBytes();
-            }
-            return new Table(keyHashes, new ArrayList<>(summaries.subList(0, count)), bytes);
-        }
-
         private @Nullable CheckSummary find(long keyHash) {
             int number = keyHashes.numberOf(keyHash);
             return number >= 0 && number < summaries.size() ? summaries.get(number) : null;
@@ -49,7 +42,7 @@ final class JobChecks {
     private final JobGroups groups;
     private final List<Check> placeholders;
     private final EvaluationClock clock;
-    private final IdentityHashMap<CheckSummary, CheckRuns> opened = new IdentityHashMap<>(2);
+    private final Map<CheckSummary, CheckRuns> opened = new HashMap<>(2);
     private final IdentityHashMap<CheckRuns, CheckSummary> summariesOfOpened = new IdentityHashMap<>(2);
 
     JobChecks(JobSnapshot job, JobGroups groups, List<Check> placeholders, EvaluationClock clock) {
@@ -66,7 +59,12 @@ final class JobChecks {
         }
         Table previous = cache.find(key).orElse(Table.EMPTY);
         long jobFingerprint = job.fingerprintForChecks();
-        List<CheckSummary> summaries = new ArrayList<>(groups.checkCount() + placeholders.size());
+        // One job must leave space for the statuses of all jobs.
+        long available = cache.availableBytes(key);
+        long bytesMax = Math.min(available, Math.max(previous.heapBytes(), available / 8 * 7));
+        long indexBytes =
+                (long) HashIndex.BYTES_PER_HASH_MAX * groups.checkKeyHashes().capacity();
+        CheckSummaries summaries = new CheckSummaries(groups.checkKeyHashes(), bytesMax - indexBytes);
         for (int number = 0; number < groups.checkCount(); number++) {
             long fingerprint = groups.fingerprintOf(number) + jobFingerprint;
             CheckSummary summary = previous.find(groups.checkKeyHashes().hashAt(number));
@@ -78,10 +76,7 @@ final class JobChecks {
             }
             summaries.add(summary);
         }
-        // One job must leave space for the statuses of all jobs.
-        long available = cache.availableBytes(key);
-        long bytesMax = Math.min(available, Math.max(previous.heapBytes(), available / 8 * 7));
-        cache.put(key, Table.of(groups.checkKeyHashes(), summaries, bytesMax));
+        cache.put(key, new Table(groups.checkKeyHashes(), summaries.objects(), indexBytes + summaries.objectBytes()));
         placeholders.forEach(check -> summaries.add(openAndSummarize(check)));
         return summaries;
     }
@@ -146,7 +141,6 @@ final class JobChecks {
                 .mapToObj(number -> new CheckRuns(groups.toCheck(number, job, unsampled), job, clock));
     }
 
-    /** Returns the number of placeholders, whose summaries come last. */
     int placeholderCount() {
         return placeholders.size();
     }

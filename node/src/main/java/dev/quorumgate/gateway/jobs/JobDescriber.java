@@ -92,7 +92,8 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, JobReader
                 evaluation.listedCount(),
                 selected.isEmpty()
                         ? List.of()
-                        : evaluation.commonLabelsOf(listedChecks().toList()),
+                        : evaluation.commonLabelsOf(
+                                CheckSummaries.select(evaluation.summaries(), CheckSummary::isListed)),
                 selected.stream()
                         .map(check -> describeCheck(
                                 check,
@@ -312,10 +313,7 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, JobReader
         if (!evaluation.snapshot().hasSeveralChecks() || !evaluation.expectsAnyCheckSeparately()) {
             return new Job.OverdueChecks(0, 0, List.of());
         }
-        List<CheckSummary> missed = evaluation
-                .missedChecks()
-                .filter(check -> !check.isPlaceholder())
-                .toList();
+        List<CheckSummary> missed = CheckSummaries.select(evaluation.missedChecks(), check -> !check.isPlaceholder());
         return new Job.OverdueChecks(
                 missed.size(),
                 evaluation.expectedCheckCount(),

@@ -12,6 +12,7 @@ import dev.quorumgate.metrics.model.Label;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +29,7 @@ final class JobEvaluation {
     private final LearnedRuns learned;
 
     /** The checks with any failure or missed run of their own, which are few in most jobs. */
-    private final List<CheckSummary> troubled = new ArrayList<>();
+    private final List<CheckSummary> troubled;
 
     /** The check with the earliest deadline. A missed declared schedule takes precedence over a learned interval. */
     private @Nullable CheckSummary next;
@@ -44,13 +45,12 @@ final class JobEvaluation {
         this.checks = checks;
         this.summaries = summaries;
         this.learned = new LearnedRuns(checks, summaries);
+        this.troubled = CheckSummaries.select(summaries, CheckSummary::hasTrouble);
         summaries.forEach(this::add);
     }
 
     private void add(CheckSummary check) {
-        if (check.hasTrouble()) {
-            troubled.add(check);
-        }
+
         if (check.isListed()) {
             listedCount++;
             runningSinceNanos = Math.min(runningSinceNanos, check.runningSinceNanos());
@@ -125,12 +125,13 @@ final class JobEvaluation {
     }
 
     /** Returns the overdue checks whose missing run no failure explains, except for a run of the whole job. */
-    Stream<CheckSummary> missedChecks() {
-        return Stream.concat(
-                        troubled.stream().filter(this::isExpectedSeparately),
-                        summaries.subList(summaries.size() - checks.placeholderCount(), summaries.size()).stream()
-                                .filter(check -> !check.usesLearnedInterval()))
-                .filter(check -> isOverdue(check) && !check.explainsMissingRunAfter(check.lastRunNanos()));
+    List<CheckSummary> missedChecks() {
+        return CheckSummaries.select(
+                checks.placeholderCount() == 0 ? troubled : summaries,
+                check -> ((check.isPlaceholder() && !check.usesLearnedInterval())
+                                || (check.hasTrouble() && isExpectedSeparately(check)))
+                        && isOverdue(check)
+                        && !check.explainsMissingRunAfter(check.lastRunNanos()));
     }
 
     /** Returns the checks of which any should have run, if the whole job has missed its learned interval. */
@@ -263,10 +264,11 @@ final class JobEvaluation {
     }
 
     /** Returns the labels that all the given checks have, of which there must be at least one. */
-    List<Label> commonLabelsOf(List<CheckSummary> some) {
-        List<Label> common = new ArrayList<>(keyOf(some.get(0)).labels());
-        for (int i = 1; i < some.size() && common.size() > 1; i++) {
-            common.retainAll(keyOf(some.get(i)).labels());
+    List<Label> commonLabelsOf(Iterable<CheckSummary> some) {
+        Iterator<CheckSummary> each = some.iterator();
+        List<Label> common = new ArrayList<>(keyOf(each.next()).labels());
+        while (each.hasNext() && common.size() > 1) {
+            common.retainAll(keyOf(each.next()).labels());
         }
         return common;
     }

@@ -1,5 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
+import com.google.common.primitives.Ints;
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
@@ -51,6 +53,10 @@ public final class JobEvaluator {
     private static final Object SCRAPE_LOCK = new Object();
 
     private static final Object QUERY_LOCK = new Object();
+
+    /** The number of groups beyond which the heap holds only one evaluation, so that pages take the lock of scrapes. */
+    private static final int HUGE_JOB_GROUPS =
+            Ints.saturatedCast(HeapBudgets.ofThisProcess().heapBytes() / 2048);
 
     private final StateView view;
     private final JobReader reader;
@@ -296,7 +302,7 @@ public final class JobEvaluator {
         if (reader.hasAtMost(job, SMALL_JOB_GROUPS)) {
             return work.get();
         }
-        synchronized (lock) {
+        synchronized (reader.hasAtMost(job, HUGE_JOB_GROUPS) ? lock : SCRAPE_LOCK) {
             return work.get();
         }
     }

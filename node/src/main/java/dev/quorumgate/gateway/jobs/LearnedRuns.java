@@ -8,7 +8,6 @@ import dev.quorumgate.gateway.schedule.IntervalSchedule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -40,31 +39,36 @@ final class LearnedRuns {
         }
     }
 
-    private final IdentityHashMap<CheckSummary, ExpectedRun> ownRuns = new IdentityHashMap<>(2);
-    private final List<CheckSummary> jobWideChecks = new ArrayList<>();
+    private final JobChecks checks;
+    private final boolean isWholeJob;
+    private final boolean isActive;
+    private final List<CheckSummary> jobWideChecks;
     private final Optional<ExpectedRun> jobWideRun;
 
     LearnedRuns(JobChecks checks, List<CheckSummary> summaries) {
         JobSnapshot job = checks.job();
-        boolean isWholeJob = job.learnedDueTime().isPresent()
+        this.checks = checks;
+        this.isWholeJob = job.learnedDueTime().isPresent()
                 && summaries.stream().allMatch(check -> check.deadlineSeconds() == CheckSummary.NEVER);
-        boolean isActive = job.hasSeveralChecks()
+        this.isActive = job.hasSeveralChecks()
                 && job.learnedDueTime()
                         .filter(due -> !isWholeJob || !checks.clock().isOverdue(due))
                         .isPresent();
-        for (CheckSummary check : summaries) {
-            Optional<ExpectedRun> missed = isActive && check.trouble().silence().isPresent()
-                    ? findOwnRun(check, job).filter(run -> checks.clock().isOverdue(run.due()))
-                    : Optional.empty();
-            if (missed.isPresent()) {
-                ownRuns.put(check, missed.get());
-            } else if (isWholeJob && check.usesLearnedInterval()) {
-                findRunAfterPause(check, checks)
-                        .ifPresentOrElse(run -> ownRuns.put(check, run), () -> jobWideChecks.add(check));
-            }
-        }
+        this.jobWideChecks = isWholeJob
+                ? CheckSummaries.select(
+                        summaries,
+                        check -> check.usesLearnedInterval()
+                                && findSeparateRun(check).isEmpty())
+                : List.of();
         this.jobWideRun =
                 jobWideChecks.isEmpty() ? Optional.empty() : Optional.of(toJobWideRun(jobWideChecks, checks.job()));
+    }
+
+    private Optional<ExpectedRun> findSeparateRun(CheckSummary check) {
+        Optional<ExpectedRun> missed = isActive && check.trouble().silence().isPresent()
+                ? findOwnRun(check, checks.job()).filter(run -> checks.clock().isOverdue(run.due()))
+                : Optional.empty();
+        return missed.isEmpty() && isWholeJob ? findRunAfterPause(check, checks) : missed;
     }
 
     /** Returns the later run that a check owes while its pause excuses it from the job's next run. */
@@ -133,8 +137,8 @@ final class LearnedRuns {
         if (!check.usesLearnedInterval()) {
             return Optional.empty();
         }
-        ExpectedRun own = ownRuns.isEmpty() ? null : ownRuns.get(check);
-        return own == null ? jobWideRun : Optional.of(own);
+        Optional<ExpectedRun> own = findSeparateRun(check);
+        return own.isPresent() ? own : jobWideRun;
     }
 
     /** Returns the next run of the whole job, unless some check has a declared schedule. */

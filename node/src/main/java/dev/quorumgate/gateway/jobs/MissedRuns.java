@@ -4,11 +4,12 @@ import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.runs.PushHistory;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
+import java.util.stream.IntStream;
 
 /**
  * Marks a run in a job's timeline as missed if some of the job's checks did not take part in it. Times are Unix
@@ -16,8 +17,6 @@ import java.util.stream.Stream;
  */
 final class MissedRuns {
     private record SkippedPeriod(GroupingKey check, long from, long until) {}
-
-    private record OverdueCheck(CheckSummary check, long from) {}
 
     private MissedRuns() {}
 
@@ -27,7 +26,9 @@ final class MissedRuns {
      * @param shown the checks whose earlier gaps to consider
      */
     static List<PastRun> markMissed(List<PastRun> runs, JobEvaluation evaluation, Collection<CheckRuns> shown) {
-        List<OverdueCheck> overdue = findOverdueChecks(evaluation);
+        List<CheckSummary> troubled = evaluation.troubled();
+        long[] missedFrom = new long[troubled.size()];
+        Arrays.setAll(missedFrom, i -> missedFromSeconds(troubled.get(i), evaluation));
         List<SkippedPeriod> skipped = new ArrayList<>();
         shown.forEach(check -> evaluation
                 .expectedRunOf(check)
@@ -36,8 +37,8 @@ final class MissedRuns {
         return runs.stream()
                 .map(run -> {
                     long time = run.time().getEpochSecond();
-                    Supplier<Stream<OverdueCheck>> lacking =
-                            () -> overdue.stream().filter(each -> time >= each.from);
+                    Supplier<IntStream> lacking = () -> IntStream.range(0, missedFrom.length)
+                            .filter(i -> missedFrom[i] != 0 && time >= missedFrom[i]);
                     List<GroupingKey> skipping = skipped.stream()
                             .filter(each -> time >= each.from && time < each.until)
                             .map(SkippedPeriod::check)
@@ -50,26 +51,21 @@ final class MissedRuns {
                                     run.time(),
                                     count + " of " + evaluation.expectedCheckCount() + " groups did not run",
                                     lacking.get()
+                                            .boxed()
                                             .findFirst()
-                                            .map(each -> evaluation.keyOf(each.check))
+                                            .map(i -> evaluation.keyOf(troubled.get(i)))
                                             .or(() -> skipping.stream().findFirst()));
                 })
                 .toList();
     }
 
-    private static List<OverdueCheck> findOverdueChecks(JobEvaluation evaluation) {
-        List<OverdueCheck> overdue = new ArrayList<>();
-        for (CheckSummary check : evaluation.troubled()) {
-            long from = evaluation
-                    .learnedRunOf(check)
-                    .filter(ExpectedRun::isPerCheck)
-                    .map(run -> missedFromSeconds(run, evaluation.snapshot().learnedRunWindowNanos()))
-                    .orElse(check.trouble().missedFromSeconds());
-            if (from != 0) {
-                overdue.add(new OverdueCheck(check, from));
-            }
-        }
-        return overdue;
+    /** Returns the time from which the job's runs lack a check, or 0 if it is not overdue. */
+    private static long missedFromSeconds(CheckSummary check, JobEvaluation evaluation) {
+        return evaluation
+                .learnedRunOf(check)
+                .filter(ExpectedRun::isPerCheck)
+                .map(run -> missedFromSeconds(run, evaluation.snapshot().learnedRunWindowNanos()))
+                .orElse(check.trouble().missedFromSeconds());
     }
 
     /** Returns the time from which the job's runs lack an overdue check. */

@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.jobs;
 
 import com.google.common.base.Suppliers;
+import com.google.common.collect.FluentIterable;
 import dev.quorumgate.gateway.checks.RuleYamlWriter;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.metrics.model.Label;
@@ -43,8 +44,8 @@ record RunLabelAdvice(JobEvaluation evaluation, List<String> names, List<AlertPr
         return problems.stream().anyMatch(each -> each == problem) ? names : List.of();
     }
 
-    List<CheckSummary> checks() {
-        return problems.stream().flatMap(problem -> problem.checks().stream()).toList();
+    FluentIterable<CheckSummary> checks() {
+        return FluentIterable.from(problems).transformAndConcat(AlertProblems.Problem::checks);
     }
 
     /** Returns the list as a rule, and as a ping parameter if that can take effect. */
@@ -52,11 +53,11 @@ record RunLabelAdvice(JobEvaluation evaluation, List<String> names, List<AlertPr
         if (names.isEmpty()) {
             return Optional.empty();
         }
-        List<CheckSummary> checks = checks();
-        List<Label> match = evaluation.commonLabelsOf(checks);
+
+        List<Label> match = evaluation.commonLabelsOf(checks());
         match.removeIf(label -> names.contains(label.name()));
-        boolean hasRule = checks.stream()
-                .anyMatch(check -> check.policy().ruleSettings().runLabels().isPresent());
+        boolean hasRule = checks().anyMatch(
+                        check -> check.policy().ruleSettings().runLabels().isPresent());
         return Optional.of(new Job.Advice(
                 "This job has since run with another " + String.join(" and ", names)
                         + ". If those runs did the same work, for example as reruns or in an agent pool, set run_labels to merge their checks."

@@ -100,7 +100,7 @@ class JobCacheTest {
 
     private static void assertGroupsAgree(JobEvaluator evaluator, JobEvaluation full) {
         Map<GroupingKey, Instant> missed = new HashMap<>();
-        full.missedChecks()
+        full.missedChecks().stream()
                 .map(full::open)
                 .forEach(check -> missed.put(
                         check.check().latestGroup().key(),
