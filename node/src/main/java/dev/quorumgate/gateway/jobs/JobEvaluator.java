@@ -48,7 +48,7 @@ public final class JobEvaluator {
 
     /**
      * Larger jobs take megabytes, which a nearly full heap cannot spare for every request. Scrapes have their own lock,
-     * so that they never wait for a page.
+     * so that they do not wait for a page.
      */
     private static final Object SCRAPE_LOCK = new Object();
 
