@@ -52,12 +52,12 @@ final class Natives {
         }
     }
 
-    /** Leaves out Netty's OpenSSL, because all TLS uses the provider of the JDK. */
+    
     private static void unpack(Path from, Pattern wanted, Path folder) throws IOException {
         try (ZipFile jar = new ZipFile(from.toFile())) {
             for (ZipEntry entry : Collections.list(jar.entries())) {
                 String name = entry.getName();
-                if (isNative(entry) && wanted.matcher(name).matches() && !name.contains("tcnative")) {
+                if (isNative(entry) && wanted.matcher(name).matches() ) {
                     Path file = folder.resolve(Path.of(name).getFileName());
                     Files.copy(jar.getInputStream(entry), file, StandardCopyOption.REPLACE_EXISTING);
                 }

@@ -211,7 +211,7 @@ class ArchitectureTest {
     @CsvSource(delimiter = ';', textBlock = """
             org.apache.ratis ; cluster.raft
             org.rocksdb      ; storage.rocks
-            io.grpc          ; common.grpc common.tls cluster.peer http.otlp admin app
+            io.grpc          ; common.grpc common.tls cluster.peer http.otlp http.server http.webconfig admin app
             io.javalin       ; http
             jakarta.servlet  ; http
             org.eclipse.jetty; http

@@ -72,7 +72,7 @@ public final class Bench {
             case "--memory" -> MemoryBench.run(plan);
             case "--burst" -> new BurstBench(plan, withBaseline(NodeSetup.ALL, baseline, defaults)).run();
             case "--short" -> new ShortLoadBench(plan, withBaseline(defaults, baseline, defaults)).run();
-            case "--secured" -> new SecuredBench(plan, withBaseline(defaults, baseline, defaults)).run();
+            case "--secured" -> new SecuredBench(plan, withBaseline(profiles, baseline, profiles)).run();
             case "--restart" -> RestartBench.run(plan);
             case "--cluster" -> new ClusterBench(plan, NodeSetup.DEFAULT).run();
             case "--warm-up" -> measureWarmUp(plan, withBaseline(profiles, baseline, defaults));

@@ -6,33 +6,41 @@ import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.programs.ClientTools;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
+import javax.net.SocketFactory;
 
 /** A real Pushgateway to benchmark against, without persistence. */
-record PushgatewaySubject(List<InetSocketAddress> addresses, List<Long> pids) implements BenchSubject {
+record PushgatewaySubject(List<InetSocketAddress> addresses, List<Long> pids, SocketFactory sockets)
+        implements BenchSubject {
     /** Starts a Pushgateway in its fastest configuration, with the consistency check disabled. */
     static BenchSubject start(TestRun run) throws IOException, InterruptedException {
-        return start(run, "pushgateway", "--push.disable-consistency-check");
+        return start(run, "pushgateway", SocketFactory.getDefault(), "--push.disable-consistency-check");
+    }
+
+    static BenchSubject startWithTls(TestRun run, String webConfigFlag, SocketFactory sockets)
+            throws IOException, InterruptedException {
+        return start(run, "pushgateway", sockets, "--push.disable-consistency-check", webConfigFlag);
     }
 
     /** Starts a Pushgateway with the default consistency check, which validates all stored metrics on every push. */
     static BenchSubject startWithDefaults(TestRun run) throws IOException, InterruptedException {
-        return start(run, "pushgateway-defaults", "--no-push.disable-consistency-check");
+        return start(run, "pushgateway-defaults", SocketFactory.getDefault(), "--no-push.disable-consistency-check");
     }
 
-    private static BenchSubject start(TestRun run, String name, String consistencyFlag)
+    private static BenchSubject start(TestRun run, String name, SocketFactory sockets, String... flags)
             throws IOException, InterruptedException {
         int port = FreePorts.allocate();
-        NodeProcess process = run.newProcess(
-                name,
-                List.of(
-                        ClientTools.fetchProgram("pushgateway").toString(),
-                        "--web.listen-address=127.0.0.1:" + port,
-                        "--persistence.file=",
-                        "--log.level=error",
-                        consistencyFlag));
+        List<String> command = new ArrayList<>(List.of(
+                ClientTools.fetchProgram("pushgateway").toString(),
+                "--web.listen-address=127.0.0.1:" + port,
+                "--persistence.file=",
+                "--log.level=error"));
+        command.addAll(List.of(flags));
+        NodeProcess process = run.newProcess(name, command);
         process.start();
-        BenchSubject subject = new PushgatewaySubject(List.of(BenchSubject.loopback(port)), List.of(process.pid()));
+        BenchSubject subject =
+                new PushgatewaySubject(List.of(BenchSubject.loopback(port)), List.of(process.pid()), sockets);
         subject.awaitReady("/-/ready");
         return subject;
     }

@@ -1,16 +1,20 @@
 package dev.quorumgate.bench;
 
+import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.net.SocketFactory;
 
-/** Compares a {@link SecuredCluster} with etcd over TLS. The CPU times include HAProxy, but not the clients. */
+/** Compares a {@link SecuredCluster} with etcd over TLS, and one node with a Pushgateway over TLS. */
 record SecuredBench(BenchPlan plan, List<NodeSetup> setups) {
     private static final String ETCD = "etcd, TLS";
+    private static final String PUSHGATEWAY = "Pushgateway, no checks";
     private static final double WARM_UP_SECONDS = 15;
     private static final double ROUND_SECONDS = 3;
 
@@ -31,13 +35,22 @@ record SecuredBench(BenchPlan plan, List<NodeSetup> setups) {
         }
     }
 
-    Table run() throws Exception {
+    String run() throws Exception {
+        return compareClusters() + "\n" + compareNodes();
+    }
+
+    private Table compareClusters() throws Exception {
         try (ConcurrentClusters clusters = new ConcurrentClusters()) {
             TestRun etcd = clusters.newRun();
             Path tls = SecuredCluster.createCertificate(etcd);
             Map<String, BenchSubject> subjects = new LinkedHashMap<>();
             for (NodeSetup setup : setups) {
-                subjects.put(setup.columnTitle(3) + ", secured", SecuredCluster.start(clusters.newRun(), setup, tls));
+                TestRun run = clusters.newRun();
+                SecuredCluster cluster = SecuredCluster.start(run, setup, tls);
+                subjects.put(setup.columnTitle(3), cluster);
+                if (setup.equals(NodeSetup.DEFAULT)) {
+                    subjects.put("the same behind HAProxy", cluster.behindHaProxy(run, tls));
+                }
             }
             subjects.put(ETCD, EtcdSubject.startWithTls(etcd, tls));
             for (BenchSubject subject : subjects.values()) {
@@ -53,6 +66,54 @@ record SecuredBench(BenchPlan plan, List<NodeSetup> setups) {
             }
             return table;
         }
+    }
+
+    private Table compareNodes() throws Exception {
+        List<NodeSetup> burst = setups.stream()
+                .filter(setup -> setup.prefix().equals(NodeSetup.BURST.prefix()))
+                .toList();
+        Table table = new Table(
+                PUSHGATEWAY,
+                Stream.concat(burst.stream().map(setup -> setup.columnTitle(1)), Stream.of(PUSHGATEWAY))
+                        .toArray(String[]::new));
+        for (String key : List.of("ec -pkeyopt ec_paramgen_curve:P-256", "rsa:2048")) {
+            try (ConcurrentClusters nodes = new ConcurrentClusters()) {
+                TestRun pushgateway = nodes.newRun();
+                Path tls = pushgateway.directory("tls");
+                Shell.runChecked(List.of(
+                        "sh",
+                        "-c",
+                        "cd $0 && openssl req -x509 -newkey $1 -nodes -keyout key -out crt -subj /CN=node",
+                        tls.toString(),
+                        key));
+                String config = "--web.config.file="
+                        + Files.writeString(
+                                tls.resolve("web.yml"), "tls_server_config: {cert_file: crt, key_file: key}\n");
+                SocketFactory sockets = BenchSubject.createTlsSocketFactory(tls.resolve("crt"));
+                Map<String, BenchSubject> subjects = new LinkedHashMap<>();
+                for (NodeSetup setup : burst) {
+                    subjects.put(
+                            setup.columnTitle(1),
+                            new ConnectionPerPush(QuorumgateSubject.start(nodes.newRun(), 1, setup, sockets, config)));
+                }
+                subjects.put(
+                        PUSHGATEWAY,
+                        new ConnectionPerPush(PushgatewaySubject.startWithTls(pushgateway, config, sockets)));
+                for (BenchSubject subject : subjects.values()) {
+                    plan.saturate(subject, WARM_UP_SECONDS / 2);
+                }
+                for (int round = 0; round < 2 * plan.rounds() + 1; round++) {
+                    for (Map.Entry<String, BenchSubject> column : subjects.entrySet()) {
+                        measure(
+                                table,
+                                "a connection per push, " + (key.startsWith("ec") ? "P-256" : "RSA"),
+                                column.getKey(),
+                                column.getValue());
+                    }
+                }
+            }
+        }
+        return table;
     }
 
     private void measure(Table table, String condition, String column, BenchSubject subject)

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import javax.net.SocketFactory;
 
 /**
- * A cluster secured as the manual describes: three nodes behind HAProxy, with TLS on every connection, basic auth and
+ * A cluster secured as the manual describes: three nodes with TLS on every connection, basic auth and
  * access rules.
  */
 record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, SocketFactory sockets)
@@ -33,7 +33,7 @@ record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, Socket
         return directory.resolve("localhost");
     }
 
-    static BenchSubject start(TestRun run, NodeSetup setup, Path tls) throws Exception {
+    static SecuredCluster start(TestRun run, NodeSetup setup, Path tls) throws Exception {
         Path webConfig = Files.writeString(tls.resolve("web.yml"), WEB_CONFIG);
         SocketFactory sockets = BenchSubject.createTlsSocketFactory(tls.resolve("ca.crt"));
         QuorumgateSubject nodes = QuorumgateSubject.start(
@@ -48,21 +48,26 @@ record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, Socket
                 .cli()
                 .withEnv("QUORUMGATE_TLS_DIR", tls.toString())
                 .applyRules("access: [{user: batch, may: [push, delete]}]");
+        nodes.awaitWarmUp();
+        return new SecuredCluster(nodes.addresses(), nodes.pids(), sockets);
+    }
+
+    /** Starts HAProxy in front of these nodes. Its CPU time counts as theirs. */
+    BenchSubject behindHaProxy(TestRun run, Path tls) throws Exception {
         Balancers.Balancer balancer = Balancers.startHaProxy(
                 run,
                 "haproxy",
-                nodes.cluster().allNodes().stream()
-                        .map(node -> node.address().http())
+                addresses.stream()
+                        .map(address -> "127.0.0.1:" + address.getPort())
                         .toList(),
                 "",
                 List.of("NODES_CA=" + tls.resolve("ca.crt"), "BALANCER_CERTIFICATE=" + tls.resolve("tls.crt")));
         BenchSubject cluster = new SecuredCluster(
                 List.of(BenchSubject.loopback(
                         URI.create(balancer.gateway().url()).getPort())),
-                Stream.concat(nodes.pids().stream(), Stream.of(balancer.pid())).toList(),
+                Stream.concat(pids.stream(), Stream.of(balancer.pid())).toList(),
                 sockets);
         cluster.awaitReady("/-/ready");
-        nodes.awaitWarmUp();
         return cluster;
     }
 

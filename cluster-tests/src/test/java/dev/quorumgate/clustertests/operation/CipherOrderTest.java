@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Goal: each port chooses ChaCha20 unless it is disabled, and still serves clients that lack it.
+ * Goal: with the JDK's engine, each port chooses ChaCha20 unless it is disabled, and still serves clients that lack it.
  *
  * <p>Method: OpenSSL connects to all ports of a node.
  */
@@ -75,7 +75,7 @@ class CipherOrderTest {
         Certificates.create(run.directory("tls"), "n1");
         Path webConfig = Files.writeString(
                 run.directory("tls").resolve("web.yml"),
-                "tls_server_config: {cert_file: n1.crt, key_file: n1.key,"
+                "tls_server_config: {cert_file: n1.crt, key_file: n1.key, client_auth_type: RequestClientCert,"
                         + " cipher_suites: [TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384]}\n");
         ClusterNode node = run.cluster()
                 .nodes(1)

@@ -11,6 +11,10 @@ import dev.quorumgate.common.tls.PeerTrustManager;
  * @param operators the certificate that the admin port presents, and the CAs that it trusts for operators
  */
 public record RpcTls(MutualTls members, MutualTls operators) {
+    boolean allowsNativeEngine() {
+        return members.allowsNativeEngine() && operators.allowsNativeEngine();
+    }
+
     /** Returns a trust manager that accepts both member and operator certificates. */
     PeerTrustManager combinedTrustManager() {
         return operators.trustManager().withCasFrom(members.trustManager()).withOperatorsAllowed();

@@ -8,6 +8,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +26,11 @@ public final class HandshakeFailureLogger {
     private static final long LOG_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int KEYS_MAX = 1000;
 
-    /** The common part of the JDK's messages for a missing client certificate, which vary by TLS version. */
-    private static final String NO_CERTIFICATE = "empty client certificate chain";
+    /** Neither engine has types for its errors. The JDK's wording comes first, and then that of BoringSSL. */
+    private static final Pattern NO_CERTIFICATE =
+            Pattern.compile("(?i)empty client certificate chain|PEER_DID_NOT_RETURN_A_CERTIFICATE");
 
-    private static final String ALERT = "Received fatal alert: ";
+    private static final Pattern ALERT = Pattern.compile("(?:Received fatal alert: |(?:SSLV3|TLSV1)_ALERT_)(\\w+)");
 
     private final Map<String, Long> loggedAtNanos = new LinkedHashMap<>();
 
@@ -76,12 +79,13 @@ public final class HandshakeFailureLogger {
 
     private static Optional<String> describeTlsFailure(SSLException failure) {
         String message = String.valueOf(failure.getMessage());
-        if (message.toLowerCase(Locale.ROOT).contains(NO_CERTIFICATE)) {
+        if (NO_CERTIFICATE.matcher(message).find()) {
             return Optional.of("it has no certificate");
         }
-        if (message.contains(ALERT)) {
+        Matcher alert = ALERT.matcher(message);
+        if (alert.find()) {
             return Optional.of("the other side does not accept our certificate ("
-                    + message.substring(message.indexOf(ALERT) + ALERT.length())
+                    + alert.group(1).toLowerCase(Locale.ROOT)
                     + "); its log has the reason, such as an unknown CA or a name that is not allowed");
         }
         if (failure.getClass().getSimpleName().equals("NotSslRecordException")) {

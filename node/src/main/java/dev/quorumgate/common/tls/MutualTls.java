@@ -11,8 +11,9 @@ import javax.net.ssl.X509ExtendedKeyManager;
  *
  * @param keyManager supplies the local certificate and private key
  * @param trustManager decides which peer certificates are accepted
+ * @param allowsNativeEngine true if BoringSSL can handle every certificate that this side may present or receive
  */
-public record MutualTls(X509ExtendedKeyManager keyManager, PeerTrustManager trustManager) {
+public record MutualTls(X509ExtendedKeyManager keyManager, PeerTrustManager trustManager, boolean allowsNativeEngine) {
     /**
      * Loads the configuration for a short-lived client, which never reloads its files.
      *
@@ -28,7 +29,7 @@ public record MutualTls(X509ExtendedKeyManager keyManager, PeerTrustManager trus
                     PemFiles.readCredentials(files.certificate(), files.key()).newKeyManager();
         }
         PeerTrustManager.CaFile file = PeerTrustManager.CaFile.read(caCerts, AllowedNames.ANY);
-        return new MutualTls(keyManager, PeerTrustManager.fromCaFile(() -> file));
+        return new MutualTls(keyManager, PeerTrustManager.fromCaFile(() -> file), /* allowsNativeEngine= */ false);
     }
 
     /** The paths of the PEM files that contain a certificate and its private key. */

@@ -30,7 +30,7 @@ public final class ReloadingTls implements Closeable {
     private final PemFiles files;
     private final AllowedNames names;
     private final AdvancedTlsX509KeyManager keys = new AdvancedTlsX509KeyManager();
-    private final MutualTls mutualTls = new MutualTls(keys, PeerTrustManager.fromCaFile(() -> this.caCerts));
+    private final MutualTls mutualTls;
     private final FileWatcher watcher = new FileWatcher(this::reload);
     private final SingleThreadExecutor thread = new SingleThreadExecutor("certificates");
 
@@ -43,6 +43,10 @@ public final class ReloadingTls implements Closeable {
         this.names = names;
         this.files = files;
         loadFiles();
+        // Without a list of names, even a reloaded file can only have our own CAs, which issue P-256 certificates.
+        boolean allowsNativeEngine =
+                names.names().isEmpty() && NativeTls.canVerify(certificate().getPublicKey()) && NativeTls.isPermitted();
+        this.mutualTls = new MutualTls(keys, PeerTrustManager.fromCaFile(() -> this.caCerts), allowsNativeEngine);
     }
 
     /**

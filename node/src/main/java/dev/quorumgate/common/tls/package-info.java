@@ -6,8 +6,7 @@
  * {@code docs/reference/certificates.md} describes the setup. For the HTTP port, see the {@code http.webconfig}
  * package.
  *
- * <p>Both ports use the JDK's TLS provider, so that certificates can be reloaded ({@code RatisTls},
- * {@code ReloadingTls}). {@code CipherOrder} explains the choice of cipher.
+ * <p>Both ports use BoringSSL if {@code ReloadingTls} allows it, and otherwise the JDK's engine.
  *
  * <h2>Authorization</h2>
  *

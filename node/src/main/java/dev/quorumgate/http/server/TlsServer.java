@@ -1,24 +1,22 @@
 package dev.quorumgate.http.server;
 
+import dev.quorumgate.http.server.jetty.NettyTlsConnectionFactory;
 import dev.quorumgate.http.server.jetty.PlainHttpRefusal;
 import dev.quorumgate.http.server.jetty.StreamResetRateControl;
-import dev.quorumgate.http.webconfig.TlsMaterial;
+import dev.quorumgate.http.webconfig.ServerContexts;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
-import javax.net.ssl.SSLParameters;
-import org.eclipse.jetty.alpn.server.ALPNServerConnectionFactory;
+import org.eclipse.jetty.http2.HTTP2Cipher;
 import org.eclipse.jetty.http2.SessionContainer;
 import org.eclipse.jetty.http2.server.HTTP2ServerConnectionFactory;
 import org.eclipse.jetty.server.ConnectionFactory;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.HttpConnectionFactory;
 import org.eclipse.jetty.server.SecureRequestCustomizer;
-import org.eclipse.jetty.server.SslConnectionFactory;
-import org.eclipse.jetty.util.ssl.SslContextFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,34 +24,8 @@ import org.slf4j.LoggerFactory;
 final class TlsServer {
     private static final Logger logger = LoggerFactory.getLogger(TlsServer.class);
 
-    private final ContextFactory contextFactory = new ContextFactory();
     private final boolean isHttp2Enabled;
-
-    /** Creates the TLS engines of the web server. */
-    private static final class ContextFactory extends SslContextFactory.Server {
-        private volatile Consumer<SSLParameters> preferences = parameters -> {};
-
-        @Override
-        public SSLParameters customize(SSLParameters parameters) {
-            SSLParameters customized = super.customize(parameters);
-            preferences.accept(customized);
-            return customized;
-        }
-
-        void configure(WebConfig.Tls tls, TlsMaterial material) throws GeneralSecurityException {
-            setSslContext(material.createSslContext(tls));
-            setWantClientAuth(
-                    tls.clientAuth().requestsCertificate() && !tls.clientAuth().requiresCertificate());
-            setNeedClientAuth(tls.clientAuth().requiresCertificate());
-            setExcludeProtocols();
-            setIncludeProtocols(tls.protocols().toArray(String[]::new));
-            if (!tls.cipherSuites().isEmpty()) {
-                setExcludeCipherSuites();
-            }
-            setIncludeCipherSuites(tls.cipherSuites().toArray(String[]::new));
-            preferences = tls::applyPreferences;
-        }
-    }
+    private volatile SslContext context;
 
     /**
      * Creates the TLS layer.
@@ -62,7 +34,24 @@ final class TlsServer {
      */
     TlsServer(WebConfigFile.State state) throws GeneralSecurityException {
         this.isHttp2Enabled = state.config().http2();
-        contextFactory.configure(state.config().tls().orElseThrow(), state.tls().orElseThrow());
+        this.context = createContext(state);
+    }
+
+    private SslContext createContext(WebConfigFile.State state) throws GeneralSecurityException {
+        return ServerContexts.create(
+                state, isHttp2Enabled && suitsHttp2(state) ? List.of("h2", "http/1.1") : List.of("http/1.1"));
+    }
+
+    /** Returns false if the preferred cipher suite of TLS 1.2 is one that HTTP/2 forbids, so that browsers would fail. */
+    private static boolean suitsHttp2(WebConfigFile.State state) {
+        WebConfig.Tls tls = state.config().tls().orElseThrow();
+        String keyType =
+                state.tls().orElseThrow().credentials().key().getAlgorithm().equals("RSA") ? "_RSA_" : "_ECDSA_";
+        return !tls.protocols().contains("TLSv1.2")
+                || tls.enabledCipherSuites().stream()
+                        .filter(suite -> suite.contains(keyType))
+                        .limit(1)
+                        .noneMatch(HTTP2Cipher::isBlackListCipher);
     }
 
     boolean isHttp2Enabled() {
@@ -72,15 +61,8 @@ final class TlsServer {
     /** Applies a changed TLS configuration to new connections. */
     void reload(WebConfigFile.State state) {
         try {
-            contextFactory.reload(ignored -> {
-                try {
-                    contextFactory.configure(
-                            state.config().tls().orElseThrow(), state.tls().orElseThrow());
-                } catch (GeneralSecurityException e) {
-                    throw new IllegalStateException(e);
-                }
-            });
-        } catch (Exception e) { // Jetty declares nothing more specific
+            context = createContext(state);
+        } catch (GeneralSecurityException e) {
             logger.error("the new certificates are unusable; the node keeps the old ones", e);
         }
     }
@@ -91,17 +73,13 @@ final class TlsServer {
         http.addCustomizer(new SecureRequestCustomizer(false)); // accept any host name, like the Pushgateway
 
         List<ConnectionFactory> factories = new ArrayList<>();
+        NettyTlsConnectionFactory tls = new NettyTlsConnectionFactory(() -> context);
+        factories.add(new PlainHttpRefusal(tls));
+        factories.add(tls);
         if (isHttp2Enabled) {
-            ALPNServerConnectionFactory alpn = new ALPNServerConnectionFactory();
-            alpn.setDefaultProtocol(http1.getProtocol());
-            factories.add(alpn);
             factories.add(createHttp2Factory(http));
         }
         factories.add(http1);
-        SslConnectionFactory tls =
-                new SslConnectionFactory(contextFactory, factories.get(0).getProtocol());
-        factories.add(0, tls);
-        factories.add(0, new PlainHttpRefusal(tls));
         return factories.toArray(ConnectionFactory[]::new);
     }
 

@@ -35,7 +35,7 @@ public record TlsMaterial(Credentials credentials, List<X509Certificate> clientC
     }
 
     /** Creates a server TLS context that applies the configured client certificate policy. */
-    public SSLContext createSslContext(WebConfig.Tls tls) throws GeneralSecurityException {
+    SSLContext createSslContext(WebConfig.Tls tls) throws GeneralSecurityException {
         ClientTrustManager trust = tls.clientAuth().verifiesCertificate()
                 ? ClientTrustManager.withCaVerification(clientCaCerts, tls.clientAllowedNames())
                 : ClientTrustManager.withoutCaVerification(tls.clientAllowedNames());

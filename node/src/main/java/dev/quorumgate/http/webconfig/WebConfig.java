@@ -1,6 +1,5 @@
 package dev.quorumgate.http.webconfig;
 
-import dev.quorumgate.common.tls.CipherOrder;
 import dev.quorumgate.config.AddressRange;
 import java.time.Duration;
 import java.util.Collections;
@@ -9,7 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import javax.net.ssl.SSLParameters;
 
 /**
  * The parsed content of {@code --web.config.file}.
@@ -91,14 +89,8 @@ public record WebConfig(
                     : Optional.empty();
         }
 
-        /** Sets the curves, and the order of the cipher suites, for one connection. */
-        public void applyPreferences(SSLParameters parameters) {
-            if (cipherSuites.isEmpty()) { // an explicit list may exist for compliance
-                List<String> suites = CipherOrder.sortFastestFirst(List.of(parameters.getCipherSuites()));
-                parameters.setCipherSuites(suites.toArray(String[]::new));
-            }
-            parameters.setUseCipherSuitesOrder(preferServerOrder);
-            Curves.applyTo(parameters, curves);
+        public List<String> enabledCipherSuites() {
+            return cipherSuites.isEmpty() ? CipherSuites.DEFAULT_SUITES : cipherSuites;
         }
     }
 

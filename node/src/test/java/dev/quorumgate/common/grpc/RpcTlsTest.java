@@ -25,6 +25,8 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
+import io.grpc.netty.shaded.io.netty.handler.ssl.OpenSslEngine;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
@@ -39,20 +41,34 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLEngine;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that members can call all gRPC services, operators only the admin service, and other clients none. Runs a real
  * server with separate CAs for members and operators.
  */
 @Tag("slow")
+@ParameterizedClass(name = "BoringSSL: {0}")
+@ValueSource(booleans = {true, false})
 class RpcTlsTest {
+    @Parameter
+    boolean isNative;
+
+    /** A list of names keeps the JDK's engine. */
+    private AllowedNames names() {
+        return isNative ? AllowedNames.UNSET : AllowedNames.ANY;
+    }
+
     @TempDir
     Path temp;
 
@@ -164,13 +180,14 @@ class RpcTlsTest {
         TestCa untrustedCa = new TestCa(temp.resolve("strangers")).issueCertificates(30, "s");
         MutualTls untrustedClient = new MutualTls(
                 loadTls(untrustedCa, "s").keyManager(),
-                MutualTls.loadForClient(operatorCa.caCerts(), Optional.empty()).trustManager());
+                MutualTls.loadForClient(operatorCa.caCerts(), Optional.empty()).trustManager(),
+                isNative);
 
         assertThat(handshakeFailureReason(Optional.of(untrustedClient)))
                 .hasValueSatisfying(reason -> assertThat(reason).contains("does not accept our certificate"));
     }
 
-    /** A TLS 1.2 session can be resumed for hours without another check by the trust manager. */
+    /** With the JDK, a TLS 1.2 session can be resumed for hours without another check by the trust manager. */
     @ParameterizedTest
     @CsvSource({"TLSv1.2, UNAUTHENTICATED: the client certificate has expired", "TLSv1.3, UNAVAILABLE"})
     void rejectsUntrustedCertificateOnSessionResumption(String protocol, String rejection) throws IOException {
@@ -184,7 +201,7 @@ class RpcTlsTest {
                 .trustManager(loadTls(memberCa, "n2").trustManager())
                 .build();
         server.close();
-        try (ReloadingTls tls = ReloadingTls.open(files, AllowedNames.ANY)) {
+        try (ReloadingTls tls = ReloadingTls.open(files, names())) {
             tls.startWatching();
             server = RpcServer.start(
                     new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
@@ -197,7 +214,8 @@ class RpcTlsTest {
             Files.writeString(caBundle, Files.readString(memberCa.caCerts()));
             await().until(() -> tls.mutualTls().trustManager().getAcceptedIssuers().length == 1);
 
-            assertThatThrownBy(() -> callOverNewConnection(olga)).hasMessageStartingWith(rejection);
+            assertThatThrownBy(() -> callOverNewConnection(olga))
+                    .hasMessageStartingWith(isNative ? "UNAVAILABLE" : rejection);
         }
     }
 
@@ -224,6 +242,13 @@ class RpcTlsTest {
 
         assertThat(handshakeFailureReason(Optional.of(loadTls(memberCa, "n2"))))
                 .hasValue("the certificate of CN=elsewhere is not valid for 127.0.0.1: it has the names [10.9.9.9]");
+    }
+
+    @Test
+    void usesBoringSslOnlyWithOwnCa() throws Exception {
+        SSLEngine engine = SslContexts.forServer(new RpcTls(loadTls(memberCa, "n1"), loadTls(operatorCa, "n1")))
+                .newEngine(ByteBufAllocator.DEFAULT);
+        assertThat(engine instanceof OpenSslEngine).isEqualTo(isNative);
     }
 
     @Test
@@ -263,8 +288,8 @@ class RpcTlsTest {
         return "127.0.0.1:" + server.port();
     }
 
-    private static MutualTls loadTls(TestCa ca, String name) throws IOException {
-        return ReloadingTls.open(ca.pemFiles(name), AllowedNames.ANY).mutualTls();
+    private MutualTls loadTls(TestCa ca, String name) throws IOException {
+        return ReloadingTls.open(ca.pemFiles(name), names()).mutualTls();
     }
 
     private static long callPeerService(Channel channel) {

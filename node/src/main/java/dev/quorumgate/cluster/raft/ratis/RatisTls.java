@@ -3,6 +3,7 @@ package dev.quorumgate.cluster.raft.ratis;
 import dev.quorumgate.common.tls.CipherOrder;
 import dev.quorumgate.common.tls.HandshakeFailureLogger;
 import dev.quorumgate.common.tls.MutualTls;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -17,25 +18,31 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2SecurityUtil;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.ClientAuth;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.DelegatingSslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSsl;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSslSessionContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContextBuilder;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import org.apache.ratis.thirdparty.io.netty.internal.tcnative.SSL;
 import org.apache.ratis.thirdparty.io.netty.util.AsciiString;
 
 /**
- * Configures mutual TLS between Ratis servers, using the JDK provider instead of the Ratis default, OpenSSL. The JDK
- * consults the key manager at each handshake, so certificate files can be replaced. It also passes the SSL engine to
- * the trust manager, which can then verify host names.
+ * Configures mutual TLS between Ratis servers. Parts repeat {@code common.grpc.SslContexts} for the Netty classes that
+ * Ratis shades.
  */
 public final class RatisTls {
     private static final String PORT_NAME = "cluster port";
 
     private final MutualTls tls;
+    private final SslProvider provider;
     private final HandshakeFailureLogger failureLogger = new HandshakeFailureLogger();
 
     public RatisTls(MutualTls tls) {
         this.tls = tls;
+        this.provider = tls.allowsNativeEngine() && OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
     }
 
     /** Enables mutual TLS for outgoing Ratis connections. */
@@ -46,19 +53,33 @@ public final class RatisTls {
                         .setKeyManager(tls.keyManager())
                         .setTrustManager(tls.trustManager())
                         .setMutualTls(true)
-                        .setSslProvider(SslProvider.JDK)
+                        .setSslProvider(provider)
                         .build());
     }
 
     /** Enables mutual TLS for incoming connections. Unlike the Ratis default, this setup logs failed handshakes. */
     public void configureServer(NettyServerBuilder builder) {
-        builder.protocolNegotiator(
-                new LoggingTlsNegotiator(InternalProtocolNegotiators.serverTls(buildServerContext())));
+        builder.protocolNegotiator(new LoggingTlsNegotiator(
+                InternalProtocolNegotiators.serverTls(withoutResumption(buildServerContext()))));
+    }
+
+    /** Does for BoringSSL what the trust manager does for the JDK, so that each connection presents a current certificate. */
+    private static SslContext withoutResumption(SslContext context) {
+        if (!(context.sessionContext() instanceof OpenSslSessionContext sessions)) {
+            return context;
+        }
+        sessions.setSessionCacheEnabled(false);
+        return new DelegatingSslContext(context) {
+            @Override
+            protected void initEngine(SSLEngine engine) {
+                SSL.setOptions(((ReferenceCountedOpenSslEngine) engine).sslPointer(), SSL.SSL_OP_NO_TICKET);
+            }
+        };
     }
 
     private SslContext buildServerContext() {
         try {
-            return GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keyManager()), SslProvider.JDK)
+            return GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keyManager()), provider)
                     .ciphers(
                             CipherOrder.sortFastestFirst(Http2SecurityUtil.CIPHERS),
                             SupportedCipherSuiteFilter.INSTANCE)

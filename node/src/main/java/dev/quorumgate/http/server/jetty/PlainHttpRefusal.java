@@ -5,7 +5,6 @@ import java.nio.charset.StandardCharsets;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.DetectorConnectionFactory;
-import org.eclipse.jetty.server.SslConnectionFactory;
 import org.eclipse.jetty.util.Callback;
 
 /** Responds with 400 to clients that send plaintext HTTP to the TLS port, as Go's HTTP server does. */
@@ -13,7 +12,7 @@ public final class PlainHttpRefusal extends DetectorConnectionFactory {
     private static final String RESPONSE_HEAD = "HTTP/1.0 400 Bad Request\r\n\r\n";
     private static final String RESPONSE_BODY = "Client sent an HTTP request to an HTTPS server.\n";
 
-    public PlainHttpRefusal(SslConnectionFactory tls) {
+    public PlainHttpRefusal(Detecting tls) {
         super(tls);
     }
 

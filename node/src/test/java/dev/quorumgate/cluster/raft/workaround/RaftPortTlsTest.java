@@ -35,10 +35,23 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that each connection to the Raft port is judged by the client's current certificate. */
 @Tag("slow")
+@ParameterizedClass(name = "BoringSSL: {0}")
+@ValueSource(booleans = {true, false})
 class RaftPortTlsTest {
+    @Parameter
+    boolean isNative;
+
+    /** A list of names keeps the JDK's engine. */
+    private AllowedNames names() {
+        return isNative ? AllowedNames.UNSET : AllowedNames.ANY;
+    }
+
     private static final String ADMITTED = "replication between members only";
 
     private record EmptyLog(long commitIndex, long flushIndex) implements AppendReplyInterceptor.LogIndexes {}
@@ -52,10 +65,8 @@ class RaftPortTlsTest {
         PemFiles own = newCa.pemFiles("n1");
         PemFiles old = oldCa.pemFiles("n2");
 
-        try (ReloadingTls tls =
-                        ReloadingTls.open(new PemFiles(own.certificate(), own.key(), bundle), AllowedNames.ANY);
-                ReloadingTls client =
-                        ReloadingTls.open(new PemFiles(old.certificate(), old.key(), bundle), AllowedNames.ANY)) {
+        try (ReloadingTls tls = ReloadingTls.open(new PemFiles(own.certificate(), own.key(), bundle), names());
+                ReloadingTls client = ReloadingTls.open(new PemFiles(old.certificate(), old.key(), bundle), names())) {
             SslContext member = newSessionCache(client.mutualTls());
             SslContext formerMember = newSessionCache(MutualTls.loadForClient(
                     newCa.caCerts(), Optional.of(new MutualTls.KeyPairFiles(old.certificate(), old.key()))));
