@@ -70,7 +70,10 @@ public final class Bench {
         List<NodeSetup> profiles = List.of(NodeSetup.DEFAULT, NodeSetup.BURST);
         return switch (benchmark) {
             case "--memory" -> MemoryBench.run(plan);
-            case "--burst" -> new BurstBench(plan, withBaseline(NodeSetup.ALL, baseline, defaults)).run();
+            case "--burst" ->
+                BurstBench.runPlaintext(plan, withBaseline(NodeSetup.ALL, baseline, defaults)) + "\n"
+                        + run("--https-burst", plan, baseline);
+            case "--https-burst" -> BurstBench.runSecured(plan, withBaseline(profiles, baseline, defaults));
             case "--short" -> new ShortLoadBench(plan, withBaseline(defaults, baseline, defaults)).run();
             case "--secured" -> new SecuredBench(plan, withBaseline(profiles, baseline, profiles)).run();
             case "--restart" -> RestartBench.run(plan);

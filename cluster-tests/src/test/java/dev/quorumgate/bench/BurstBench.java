@@ -9,6 +9,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
+import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Measures how newly started clusters handle a {@link RequestBurst} of simultaneous pushes, both as soon as they are
@@ -23,24 +25,42 @@ final class BurstBench {
     private final Map<String, SubjectStarter> columns = new LinkedHashMap<>();
 
     private interface SubjectStarter {
-        BenchSubject start(TestRun run) throws IOException, InterruptedException;
+        BenchSubject start(TestRun run) throws Exception;
     }
 
-    BurstBench(BenchPlan plan, List<NodeSetup> setups) {
+    private BurstBench(BenchPlan plan) {
         this.plan = plan;
-        for (NodeSetup setup : setups) {
-            columns.put(setup.columnTitle(3), run -> QuorumgateSubject.startCold(run, 3, setup));
-        }
-        columns.put("etcd", run -> EtcdSubject.start(run, List.of()));
     }
 
-    Table run() throws IOException, InterruptedException {
-        try (TestRun run = new TestRun(Path.of("bench/burst"))) {
-            sendBurst(PushgatewaySubject.start(run)); // warms up the load generator's JVM
+    static Table runPlaintext(BenchPlan plan, List<NodeSetup> setups) throws Exception {
+        BurstBench bench = new BurstBench(plan);
+        for (NodeSetup setup : setups) {
+            bench.columns.put(setup.columnTitle(3), run -> QuorumgateSubject.startCold(run, 3, setup));
         }
-        Table table = new Table("etcd", columns.keySet().toArray(String[]::new));
+        bench.columns.put("etcd", run -> EtcdSubject.start(run, List.of()));
+        return bench.run("etcd", 0, plan.scaleSeconds(IDLE_SECONDS));
+    }
+
+    /** Sends each push over HTTPS to a {@link SecuredCluster}. */
+    static Table runSecured(BenchPlan plan, List<NodeSetup> setups) throws Exception {
+        BurstBench bench = new BurstBench(plan);
+        for (NodeSetup setup : setups) {
+            bench.columns.put(
+                    setup.columnTitle(3) + ", secured",
+                    run -> SecuredCluster.start(
+                            run, setup, SecuredCluster.createCertificate(run), /* staysCold= */ true));
+        }
+        bench.columns.put("etcd, TLS", run -> EtcdSubject.startWithTls(run, SecuredCluster.createCertificate(run)));
+        return bench.run("etcd, TLS", 0);
+    }
+
+    private Table run(String etcd, double... idleSeconds) throws Exception {
+        try (TestRun run = new TestRun(Path.of("bench/burst"))) {
+            sendBurst(columns.get(etcd).start(run)); // warms up the load generator's JVM
+        }
+        Table table = new Table(etcd, columns.keySet().toArray(String[]::new));
         for (int round = 0; round < plan.rounds(); round++) {
-            for (double idle : new double[] {0, plan.scaleSeconds(IDLE_SECONDS)}) {
+            for (double idle : idleSeconds) {
                 for (Map.Entry<String, SubjectStarter> column : columns.entrySet()) {
                     measure(table, column.getKey(), column.getValue(), idle);
                 }
@@ -49,8 +69,7 @@ final class BurstBench {
         return table;
     }
 
-    private void measure(Table table, String column, SubjectStarter starter, double idleSeconds)
-            throws IOException, InterruptedException {
+    private void measure(Table table, String column, SubjectStarter starter, double idleSeconds) throws Exception {
         try (TestRun run = new TestRun(Path.of("bench/burst"))) {
             long startNanos = System.nanoTime();
             BenchSubject subject = starter.start(run);
@@ -65,7 +84,9 @@ final class BurstBench {
     }
 
     private RequestBurst sendBurst(BenchSubject subject) throws IOException {
-        return RequestBurst.run(
-                subject.addresses(), plan.scaleCount(CLIENTS), client -> subject.buildPush(client, BODY));
+        IntFunction<byte[]> pushes = client -> subject.buildPush(client, BODY);
+        return subject.sockets() instanceof SSLSocketFactory
+                ? RequestBurst.runOverTls(subject.addresses(), plan.scaleCount(CLIENTS), pushes)
+                : RequestBurst.run(subject.addresses(), plan.scaleCount(CLIENTS), pushes);
     }
 }

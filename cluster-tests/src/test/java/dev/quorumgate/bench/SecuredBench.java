@@ -46,7 +46,7 @@ record SecuredBench(BenchPlan plan, List<NodeSetup> setups) {
             Map<String, BenchSubject> subjects = new LinkedHashMap<>();
             for (NodeSetup setup : setups) {
                 TestRun run = clusters.newRun();
-                SecuredCluster cluster = SecuredCluster.start(run, setup, tls);
+                SecuredCluster cluster = SecuredCluster.start(run, setup, tls, /* staysCold= */ false);
                 subjects.put(setup.columnTitle(3), cluster);
                 if (setup.equals(NodeSetup.DEFAULT)) {
                     subjects.put("the same behind HAProxy", cluster.behindHaProxy(run, tls));

@@ -33,7 +33,9 @@ record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, Socket
         return directory.resolve("localhost");
     }
 
-    static SecuredCluster start(TestRun run, NodeSetup setup, Path tls) throws Exception {
+    /** Starts the nodes, and waits for the end of their warm-up unless they are to stay cold. */
+    static SecuredCluster start(TestRun run, NodeSetup setup, Path tls, boolean staysCold) throws Exception {
+        Path rules = Files.writeString(tls.resolve("rules.yml"), "access: [{user: batch, may: [push, delete]}]");
         Path webConfig = Files.writeString(tls.resolve("web.yml"), WEB_CONFIG);
         SocketFactory sockets = BenchSubject.createTlsSocketFactory(tls.resolve("ca.crt"));
         QuorumgateSubject nodes = QuorumgateSubject.start(
@@ -43,12 +45,11 @@ record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, Socket
                 sockets,
                 "--cluster.tls-dir=" + tls,
                 "--web.config.file=" + webConfig,
+                "--rules.file=" + rules,
                 "--web.trusted-proxies=127.0.0.1");
-        nodes.cluster()
-                .cli()
-                .withEnv("QUORUMGATE_TLS_DIR", tls.toString())
-                .applyRules("access: [{user: batch, may: [push, delete]}]");
-        nodes.awaitWarmUp();
+        if (!staysCold) {
+            nodes.awaitWarmUp();
+        }
         return new SecuredCluster(nodes.addresses(), nodes.pids(), sockets);
     }
 

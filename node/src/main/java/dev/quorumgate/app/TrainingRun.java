@@ -33,8 +33,7 @@ import javax.net.SocketFactory;
 
 /**
  * Runs a cluster under load in one JVM, on loopback, to train the AOT cache. The launcher records the run, so that
- * later startups have the classes of leaders and followers preloaded and their hot methods profiled. The first node has
- * no authentication, the second uses basic auth, and the third also serves HTTPS.
+ * later startups have the classes of leaders and followers preloaded and their hot methods profiled. The nodes use mutual TLS and access rules. The first node has no authentication, the second uses basic auth, and the third also serves HTTPS.
  */
 public final class TrainingRun {
     private static final String HOST = "127.0.0.1";
@@ -52,6 +51,12 @@ public final class TrainingRun {
             "basic_auth_users: {training: $2y$04$W4wfGoQnp2GyZtKwgS9owuejLsW0/Nztv730das4iVHjD9DEqbwqu}\n";
 
     private static final String AUTH_HEADER = "Authorization: Basic dHJhaW5pbmc6dHJhaW5pbmc=\r\n";
+
+    private static final String RULES = """
+            access:
+              - {user: (anonymous), may: [push, scrape]}
+              - {user: training, match: '{job=~".+"}', may: [push, scrape]}
+            """;
 
     private static final List<String> WEB_CONFIGS = List.of(
             "basic_auth_users: {}\n",
@@ -89,6 +94,7 @@ public final class TrainingRun {
                     InterruptedException {
         SocketFactory https =
                 createCertificates(Files.createDirectories(directory).resolve("tls"));
+        Files.writeString(directory.resolve("rules.yml"), RULES);
         List<Integer> ports = findFreePorts(3 * NODES);
         List<NodeAssembly> nodes = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
@@ -141,6 +147,8 @@ public final class TrainingRun {
                 "--cluster.listen-address=" + HOST + ":" + ports.get(NODES + node),
                 "--admin.listen-address=" + HOST + ":" + ports.get(2 * NODES + node),
                 "--web.config.file=" + directory.resolve("web-" + node + ".yml"),
+                "--cluster.tls-dir=" + directory.resolve("tls/localhost"),
+                "--rules.file=" + directory.resolve("rules.yml"),
                 "--raft.election-timeout=5s", // with the default, a starved JVM keeps losing its leader
                 "--push.timeout=2m", // rejected pushes would train the wrong code
                 "--storage.reserve=16MiB",

@@ -1,5 +1,6 @@
 package dev.quorumgate.clustertests.harness;
 
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -10,8 +11,10 @@ import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -30,10 +33,13 @@ public final class RequestBurst {
             .collect(Collectors.joining());
 
     private final Map<String, Integer> responseCounts = new TreeMap<>();
+    private final Optional<SslContext> tls;
     private long maxLatencyNanos;
     private int openClients;
 
-    private RequestBurst() {}
+    private RequestBurst(Optional<SslContext> tls) {
+        this.tls = tls;
+    }
 
     /**
      * Sends the requests to the servers round-robin, and waits for all responses.
@@ -42,9 +48,13 @@ public final class RequestBurst {
      */
     public static RequestBurst run(List<InetSocketAddress> servers, int clients, IntFunction<byte[]> requests)
             throws IOException {
-        RequestBurst burst = new RequestBurst();
-        burst.send(servers, IntStream.range(0, clients).mapToObj(requests).toList());
-        return burst;
+        return new RequestBurst(Optional.empty()).send(servers, clients, requests);
+    }
+
+    /** Like {@link #run}, with a full TLS handshake for each client. */
+    public static RequestBurst runOverTls(List<InetSocketAddress> servers, int clients, IntFunction<byte[]> requests)
+            throws IOException {
+        return new RequestBurst(Optional.of(TlsClientCodec.createContext())).send(servers, clients, requests);
     }
 
     /** Returns a typical push body with ten gauges. */
@@ -89,7 +99,9 @@ public final class RequestBurst {
         return responseCounts + ", the slowest after " + maxLatency().toMillis() + " ms";
     }
 
-    private void send(List<InetSocketAddress> servers, List<byte[]> requests) throws IOException {
+    private RequestBurst send(List<InetSocketAddress> servers, int clients, IntFunction<byte[]> newRequest)
+            throws IOException {
+        List<byte[]> requests = IntStream.range(0, clients).mapToObj(newRequest).toList();
         try (Selector selector = Selector.open()) {
             long startNanos = System.nanoTime();
             int next = 0;
@@ -109,15 +121,18 @@ public final class RequestBurst {
                 }
             }
         }
+        return this;
     }
 
     private final class Client {
-        private final ByteBuffer request;
+        private final Optional<TlsClientCodec> codec;
+        private ByteBuffer request;
         private final long dueNanos;
         private final SocketChannel channel = SocketChannel.open();
 
         Client(byte[] request, long dueNanos) throws IOException {
-            this.request = ByteBuffer.wrap(request);
+            this.codec = tls.map(context -> new TlsClientCodec(context, request));
+            this.request = ByteBuffer.wrap(codec.map(TlsClientCodec::takeOutput).orElse(request));
             this.dueNanos = dueNanos;
             openClients++;
         }
@@ -134,11 +149,12 @@ public final class RequestBurst {
                 if (!channel.finishConnect()) {
                     return;
                 }
-                if (request.hasRemaining()) {
+                if (!request.hasRemaining()) {
+                    readResponse();
+                }
+                if (request.hasRemaining() && key.isValid()) {
                     channel.write(request);
                     key.interestOps(request.hasRemaining() ? SelectionKey.OP_WRITE : SelectionKey.OP_READ);
-                } else {
-                    readResponse();
                 }
             } catch (IOException e) {
                 finish(e.toString());
@@ -151,8 +167,15 @@ public final class RequestBurst {
             int length = channel.read(bytes);
             if (length < 0) {
                 finish("closed without an answer");
-            } else if (length > 0) {
-                String response = new String(bytes.array(), 0, length, StandardCharsets.ISO_8859_1);
+                return;
+            }
+            byte[] received = Arrays.copyOf(bytes.array(), length);
+            if (codec.isPresent()) {
+                received = codec.get().decrypt(received);
+                request = ByteBuffer.wrap(codec.get().takeOutput());
+            }
+            if (received.length > 0) {
+                String response = new String(received, StandardCharsets.ISO_8859_1);
                 String status = response.substring("HTTP/1.1 ".length(), "HTTP/1.1 200".length());
                 String text =
                         response.substring(response.indexOf("\r\n\r\n") + 1).strip();
@@ -165,6 +188,7 @@ public final class RequestBurst {
             responseCounts.merge(response, 1, Integer::sum);
             openClients--;
             closeQuietly(channel);
+            codec.ifPresent(TlsClientCodec::close);
         }
     }
 
