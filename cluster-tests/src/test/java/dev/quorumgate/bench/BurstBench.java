@@ -1,5 +1,7 @@
 package dev.quorumgate.bench;
 
+import static java.util.Objects.requireNonNull;
+
 import dev.quorumgate.clustertests.harness.RequestBurst;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
@@ -56,7 +58,7 @@ final class BurstBench {
 
     private Table run(String etcd, double... idleSeconds) throws Exception {
         try (TestRun run = new TestRun(Path.of("bench/burst"))) {
-            sendBurst(columns.get(etcd).start(run)); // warms up the load generator's JVM
+            sendBurst(requireNonNull(columns.get(etcd)).start(run)); // warms up the load generator's JVM
         }
         Table table = new Table(etcd, columns.keySet().toArray(String[]::new));
         for (int round = 0; round < plan.rounds(); round++) {

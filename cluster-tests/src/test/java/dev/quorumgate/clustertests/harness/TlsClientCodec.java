@@ -26,7 +26,7 @@ final class TlsClientCodec implements AutoCloseable {
         SslHandler tls = context.newHandler(ByteBufAllocator.DEFAULT);
         tls.setHandshakeTimeoutMillis(0);
         channel = new EmbeddedChannel(tls);
-        channel.writeAndFlush(Unpooled.wrappedBuffer(request), channel.voidPromise());
+        channel.writeOutbound(Unpooled.wrappedBuffer(request));
     }
 
     static SslContext createContext() throws SSLException {

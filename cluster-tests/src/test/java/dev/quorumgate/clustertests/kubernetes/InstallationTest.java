@@ -136,7 +136,8 @@ class InstallationTest {
                 "a pod names the missing file",
                 () -> cluster.runUnchecked("grep -q \"payments.yml' does not exist\" $LAB/pods/*/log")
                         .succeeded());
-        cluster.run(create.formatted("payments") + " && kubectl delete pod quorumgate-{0,1,2} --grace-period=1");
+        cluster.run(create.formatted("payments")
+                + " && kubectl delete pod quorumgate-{0,1,2} --grace-period=1 --wait=false");
         cluster.awaitRollout();
 
         new PushWorkload(cluster).pushDuring(() -> {
