@@ -52,12 +52,11 @@ final class Natives {
         }
     }
 
-    
     private static void unpack(Path from, Pattern wanted, Path folder) throws IOException {
         try (ZipFile jar = new ZipFile(from.toFile())) {
             for (ZipEntry entry : Collections.list(jar.entries())) {
                 String name = entry.getName();
-                if (isNative(entry) && wanted.matcher(name).matches() ) {
+                if (isNative(entry) && wanted.matcher(name).matches()) {
                     Path file = folder.resolve(Path.of(name).getFileName());
                     Files.copy(jar.getInputStream(entry), file, StandardCopyOption.REPLACE_EXISTING);
                 }

@@ -76,44 +76,42 @@ record SecuredBench(BenchPlan plan, List<NodeSetup> setups) {
                 PUSHGATEWAY,
                 Stream.concat(burst.stream().map(setup -> setup.columnTitle(1)), Stream.of(PUSHGATEWAY))
                         .toArray(String[]::new));
-        for (String key : List.of("ec -pkeyopt ec_paramgen_curve:P-256", "rsa:2048")) {
-            try (ConcurrentClusters nodes = new ConcurrentClusters()) {
-                TestRun pushgateway = nodes.newRun();
-                Path tls = pushgateway.directory("tls");
-                Shell.runChecked(List.of(
-                        "sh",
-                        "-c",
-                        "cd $0 && openssl req -x509 -newkey $1 -nodes -keyout key -out crt -subj /CN=node",
-                        tls.toString(),
-                        key));
-                String config = "--web.config.file="
-                        + Files.writeString(
-                                tls.resolve("web.yml"), "tls_server_config: {cert_file: crt, key_file: key}\n");
-                SocketFactory sockets = BenchSubject.createTlsSocketFactory(tls.resolve("crt"));
-                Map<String, BenchSubject> subjects = new LinkedHashMap<>();
-                for (NodeSetup setup : burst) {
-                    subjects.put(
-                            setup.columnTitle(1),
-                            new ConnectionPerPush(QuorumgateSubject.start(nodes.newRun(), 1, setup, sockets, config)));
-                }
+        compareHandshakes(table, burst, "P-256", "ec -pkeyopt ec_paramgen_curve:P-256");
+        compareHandshakes(table, burst, "RSA", "rsa:2048");
+        return table;
+    }
+
+    private void compareHandshakes(Table table, List<NodeSetup> burst, String keyType, String opensslKey)
+            throws Exception {
+        try (ConcurrentClusters nodes = new ConcurrentClusters()) {
+            TestRun pushgateway = nodes.newRun();
+            Path tls = pushgateway.directory("tls");
+            Shell.runChecked(List.of(
+                    "sh",
+                    "-c",
+                    "cd $0 && openssl req -x509 -newkey $1 -nodes -keyout key -out crt -subj /CN=node",
+                    tls.toString(),
+                    opensslKey));
+            String config = "--web.config.file="
+                    + Files.writeString(tls.resolve("web.yml"), "tls_server_config: {cert_file: crt, key_file: key}\n");
+            SocketFactory sockets = BenchSubject.createTlsSocketFactory(tls.resolve("crt"));
+            Map<String, BenchSubject> subjects = new LinkedHashMap<>();
+            for (NodeSetup setup : burst) {
                 subjects.put(
-                        PUSHGATEWAY,
-                        new ConnectionPerPush(PushgatewaySubject.startWithTls(pushgateway, config, sockets)));
-                for (BenchSubject subject : subjects.values()) {
-                    plan.saturate(subject, WARM_UP_SECONDS / 2);
-                }
-                for (int round = 0; round < 2 * plan.rounds() + 1; round++) {
-                    for (Map.Entry<String, BenchSubject> column : subjects.entrySet()) {
-                        measure(
-                                table,
-                                "a connection per push, " + (key.startsWith("ec") ? "P-256" : "RSA"),
-                                column.getKey(),
-                                column.getValue());
-                    }
+                        setup.columnTitle(1),
+                        new ConnectionPerPush(QuorumgateSubject.start(nodes.newRun(), 1, setup, sockets, config)));
+            }
+            subjects.put(
+                    PUSHGATEWAY, new ConnectionPerPush(PushgatewaySubject.startWithTls(pushgateway, config, sockets)));
+            for (BenchSubject subject : subjects.values()) {
+                plan.saturate(subject, WARM_UP_SECONDS / 2);
+            }
+            for (int round = 0; round < 2 * plan.rounds() + 1; round++) {
+                for (Map.Entry<String, BenchSubject> column : subjects.entrySet()) {
+                    measure(table, "a connection per push, " + keyType, column.getKey(), column.getValue());
                 }
             }
         }
-        return table;
     }
 
     private void measure(Table table, String condition, String column, BenchSubject subject)

@@ -33,7 +33,9 @@ import javax.net.SocketFactory;
 
 /**
  * Runs a cluster under load in one JVM, on loopback, to train the AOT cache. The launcher records the run, so that
- * later startups have the classes of leaders and followers preloaded and their hot methods profiled. The nodes use mutual TLS and access rules. The first node has no authentication, the second uses basic auth, and the third also serves HTTPS.
+ * later startups have the classes of leaders and followers preloaded and their hot methods profiled. The nodes use
+ * mutual TLS and access rules. The first node has no authentication, the second uses basic auth, and the third also
+ * serves HTTPS.
  */
 public final class TrainingRun {
     private static final String HOST = "127.0.0.1";

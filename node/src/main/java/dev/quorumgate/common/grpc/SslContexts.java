@@ -37,7 +37,10 @@ final class SslContexts {
                 .clientAuth(ClientAuth.OPTIONAL)));
     }
 
-    /** Does for BoringSSL what the trust manager does for the JDK, so that each connection presents a current certificate. */
+    /**
+     * Does for BoringSSL what the trust manager does for the JDK, so that each connection presents a current
+     * certificate.
+     */
     private static SslContext withoutResumption(SslContext context) {
         if (!(context.sessionContext() instanceof OpenSslSessionContext sessions)) {
             return context;

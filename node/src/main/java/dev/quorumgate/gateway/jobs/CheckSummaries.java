@@ -28,8 +28,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * The summaries of a job's checks, by check number. The first ones are objects, which the cache can keep. The others are
- * packed into a fraction of that memory, because the groups of one job with a changing label can fill the heap. Not
+ * The summaries of a job's checks, by check number. The first ones are objects, which the cache can keep. The others
+ * are packed into a fraction of that memory, because the groups of one job with a changing label can fill the heap. Not
  * thread-safe.
  */
 final class CheckSummaries extends AbstractList<CheckSummary> implements RandomAccess {

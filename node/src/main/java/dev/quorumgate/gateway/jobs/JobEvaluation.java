@@ -50,7 +50,6 @@ final class JobEvaluation {
     }
 
     private void add(CheckSummary check) {
-
         if (check.isListed()) {
             listedCount++;
             runningSinceNanos = Math.min(runningSinceNanos, check.runningSinceNanos());

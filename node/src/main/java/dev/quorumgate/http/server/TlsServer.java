@@ -42,7 +42,9 @@ final class TlsServer {
                 state, isHttp2Enabled && suitsHttp2(state) ? List.of("h2", "http/1.1") : List.of("http/1.1"));
     }
 
-    /** Returns false if the preferred cipher suite of TLS 1.2 is one that HTTP/2 forbids, so that browsers would fail. */
+    /**
+     * Returns false if the preferred cipher suite of TLS 1.2 is one that HTTP/2 forbids, so that browsers would fail.
+     */
     private static boolean suitsHttp2(WebConfigFile.State state) {
         WebConfig.Tls tls = state.config().tls().orElseThrow();
         String keyType =

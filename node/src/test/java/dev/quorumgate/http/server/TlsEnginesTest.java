@@ -36,7 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: requests work alike over BoringSSL and over the JDK's engine, which serves if client certificates are requested.
+ * Goal: requests work alike over BoringSSL and over the JDK's engine, which serves if client certificates are
+ * requested.
  *
  * <p>Method: real connections from curl, {@code openssl} and Netty.
  */

@@ -63,7 +63,10 @@ public final class RatisTls {
                 InternalProtocolNegotiators.serverTls(withoutResumption(buildServerContext()))));
     }
 
-    /** Does for BoringSSL what the trust manager does for the JDK, so that each connection presents a current certificate. */
+    /**
+     * Does for BoringSSL what the trust manager does for the JDK, so that each connection presents a current
+     * certificate.
+     */
     private static SslContext withoutResumption(SslContext context) {
         if (!(context.sessionContext() instanceof OpenSslSessionContext sessions)) {
             return context;
