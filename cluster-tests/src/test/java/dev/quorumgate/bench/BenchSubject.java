@@ -2,18 +2,9 @@ package dev.quorumgate.bench;
 
 import dev.quorumgate.clustertests.harness.Await;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.CertificateFactory;
 import java.util.List;
-import javax.net.SocketFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 
 /** A server under measurement, with one or several processes. */
 interface BenchSubject {
@@ -23,11 +14,11 @@ interface BenchSubject {
 
     /** Opens a connection to a server process, chosen round-robin by the given index. */
     default RawHttp connect(int index) throws IOException {
-        return new RawHttp(addresses().get(index % addresses().size()), sockets());
+        return new RawHttp(addresses().get(index % addresses().size()), usesTls());
     }
 
-    default SocketFactory sockets() {
-        return SocketFactory.getDefault();
+    default boolean usesTls() {
+        return false;
     }
 
     /** Returns true if each push opens a new connection, as batch jobs do. */
@@ -80,20 +71,5 @@ interface BenchSubject {
 
     static InetSocketAddress loopback(int port) {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
-    }
-
-    /** Returns a TLS socket factory that trusts the CA certificate in the given file. */
-    static SocketFactory createTlsSocketFactory(Path ca) throws IOException, GeneralSecurityException {
-        KeyStore trustStore = KeyStore.getInstance(KeyStore.getDefaultType());
-        trustStore.load(null, null);
-        try (InputStream pem = Files.newInputStream(ca)) {
-            trustStore.setCertificateEntry(
-                    "ca", CertificateFactory.getInstance("X.509").generateCertificate(pem));
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
-        trust.init(trustStore);
-        SSLContext tls = SSLContext.getInstance("TLS");
-        tls.init(null, trust.getTrustManagers(), null);
-        return tls.getSocketFactory();
     }
 }

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
-import javax.net.ssl.SSLSocketFactory;
 
 /**
  * Measures how newly started clusters handle a {@link RequestBurst} of simultaneous pushes, both as soon as they are
@@ -87,7 +86,7 @@ final class BurstBench {
 
     private RequestBurst sendBurst(BenchSubject subject) throws IOException {
         IntFunction<byte[]> pushes = client -> subject.buildPush(client, BODY);
-        return subject.sockets() instanceof SSLSocketFactory
+        return subject.usesTls()
                 ? RequestBurst.runOverTls(subject.addresses(), plan.scaleCount(CLIENTS), pushes)
                 : RequestBurst.run(subject.addresses(), plan.scaleCount(CLIENTS), pushes);
     }

@@ -10,18 +10,16 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
 import java.util.List;
-import javax.net.SocketFactory;
 
 /**
  * A three-member etcd cluster to benchmark against. Each push is written as the value of a key through etcd's HTTP API,
  * so that all benchmarked servers use the same client.
  */
-record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processes, SocketFactory sockets)
+record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processes, boolean usesTls)
         implements BenchSubject {
     private static final String URL = "http://127.0.0.1:";
 
@@ -32,15 +30,14 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processe
 
     static EtcdSubject startWithPrefixes(TestRun run, List<List<String>> prefixes)
             throws IOException, InterruptedException {
-        return start(run, prefixes, URL, List.of(), SocketFactory.getDefault());
+        return start(run, prefixes, URL, List.of(), /* usesTls= */ false);
     }
 
     /**
      * Starts members that use TLS with clients, and mutual TLS with each other. The {@code tls} directory contains
      * their certificate.
      */
-    static BenchSubject startWithTls(TestRun run, Path tls)
-            throws IOException, InterruptedException, GeneralSecurityException {
+    static BenchSubject startWithTls(TestRun run, Path tls) throws IOException, InterruptedException {
         List<String> flags = List.of(
                 "--cert-file=" + tls.resolve("tls.crt"),
                 "--key-file=" + tls.resolve("tls.key"),
@@ -48,16 +45,11 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processe
                 "--peer-key-file=" + tls.resolve("tls.key"),
                 "--peer-trusted-ca-file=" + tls.resolve("ca.crt"),
                 "--peer-client-cert-auth");
-        return start(
-                run,
-                Collections.nCopies(3, List.of()),
-                "https://127.0.0.1:",
-                flags,
-                BenchSubject.createTlsSocketFactory(tls.resolve("ca.crt")));
+        return start(run, Collections.nCopies(3, List.of()), "https://127.0.0.1:", flags, /* usesTls= */ true);
     }
 
     private static EtcdSubject start(
-            TestRun run, List<List<String>> prefixes, String url, List<String> flags, SocketFactory sockets)
+            TestRun run, List<List<String>> prefixes, String url, List<String> flags, boolean usesTls)
             throws IOException, InterruptedException {
         List<Integer> peerPorts = List.of(FreePorts.allocate(), FreePorts.allocate(), FreePorts.allocate());
         String members = String.join(
@@ -88,7 +80,7 @@ record EtcdSubject(List<InetSocketAddress> addresses, List<NodeProcess> processe
             addresses.add(BenchSubject.loopback(port));
             processes.add(process);
         }
-        EtcdSubject subject = new EtcdSubject(addresses, processes, sockets);
+        EtcdSubject subject = new EtcdSubject(addresses, processes, usesTls);
         subject.awaitReady("/health");
         return subject;
     }

@@ -19,7 +19,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import javax.net.SocketFactory;
 
 /**
  * Measures the time from each {@link ElectionScenario} event to the first stored write, for three nodes and for etcd.
@@ -36,7 +35,7 @@ final class FailoverBench {
         try (TestRun run = new TestRun(Path.of("bench/failover"))) {
             FaultyDisks disks = FaultyDisks.create(run);
             QuorumgateSubject nodes = QuorumgateSubject.start(
-                    disks.installIn(run.cluster()), NodeSetup.DEFAULT.launcher(), SocketFactory.getDefault());
+                    disks.installIn(run.cluster()), NodeSetup.DEFAULT.launcher(), /* usesTls= */ false);
             // The first command builds a class archive, which must not count as the time of a drain.
             nodes.cluster().cli().runChecked("status");
             for (int round = 0; round < plan.rounds(); round++) {
@@ -109,7 +108,7 @@ final class FailoverBench {
     private static long awaitFirstWrite(BenchSubject subject, InetSocketAddress address) throws Exception {
         CompletableFuture<Long> stored = new CompletableFuture<Long>().orTimeout(2, TimeUnit.MINUTES);
         Runnable attempt = () -> {
-            try (RawHttp http = new RawHttp(address, subject.sockets())) {
+            try (RawHttp http = new RawHttp(address, subject.usesTls())) {
                 if (http.send(subject.buildPush(0, BODY)).status() == 200) {
                     stored.complete(System.nanoTime());
                 }

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import javax.net.SocketFactory;
 
 /** Measures what job monitoring costs when each of 50,000 runs has left its own group behind. */
 record OldRunsBench(BenchPlan plan, List<NodeSetup> setups) {
@@ -100,7 +99,7 @@ record OldRunsBench(BenchPlan plan, List<NodeSetup> setups) {
     }
 
     private static void send(BenchSubject subject, byte[] request, int times) throws IOException {
-        try (RawHttp connection = new RawHttp(subject.addresses().get(0), SocketFactory.getDefault())) {
+        try (RawHttp connection = new RawHttp(subject.addresses().get(0), /* usesTls= */ false)) {
             for (int i = 0; i < times; i++) {
                 int status = connection.send(request).status();
                 if (status != 200) {

@@ -8,27 +8,24 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
-import javax.net.SocketFactory;
 
 /** A real Pushgateway to benchmark against, without persistence. */
-record PushgatewaySubject(List<InetSocketAddress> addresses, List<Long> pids, SocketFactory sockets)
-        implements BenchSubject {
+record PushgatewaySubject(List<InetSocketAddress> addresses, List<Long> pids, boolean usesTls) implements BenchSubject {
     /** Starts a Pushgateway in its fastest configuration, with the consistency check disabled. */
     static BenchSubject start(TestRun run) throws IOException, InterruptedException {
-        return start(run, "pushgateway", SocketFactory.getDefault(), "--push.disable-consistency-check");
+        return start(run, "pushgateway", /* usesTls= */ false, "--push.disable-consistency-check");
     }
 
-    static BenchSubject startWithTls(TestRun run, String webConfigFlag, SocketFactory sockets)
-            throws IOException, InterruptedException {
-        return start(run, "pushgateway", sockets, "--push.disable-consistency-check", webConfigFlag);
+    static BenchSubject startWithTls(TestRun run, String webConfigFlag) throws IOException, InterruptedException {
+        return start(run, "pushgateway", /* usesTls= */ true, "--push.disable-consistency-check", webConfigFlag);
     }
 
     /** Starts a Pushgateway with the default consistency check, which validates all stored metrics on every push. */
     static BenchSubject startWithDefaults(TestRun run) throws IOException, InterruptedException {
-        return start(run, "pushgateway-defaults", SocketFactory.getDefault(), "--no-push.disable-consistency-check");
+        return start(run, "pushgateway-defaults", /* usesTls= */ false, "--no-push.disable-consistency-check");
     }
 
-    private static BenchSubject start(TestRun run, String name, SocketFactory sockets, String... flags)
+    private static BenchSubject start(TestRun run, String name, boolean usesTls, String... flags)
             throws IOException, InterruptedException {
         int port = FreePorts.allocate();
         List<String> command = new ArrayList<>(List.of(
@@ -40,7 +37,7 @@ record PushgatewaySubject(List<InetSocketAddress> addresses, List<Long> pids, So
         NodeProcess process = run.newProcess(name, command);
         process.start();
         BenchSubject subject =
-                new PushgatewaySubject(List.of(BenchSubject.loopback(port)), List.of(process.pid()), sockets);
+                new PushgatewaySubject(List.of(BenchSubject.loopback(port)), List.of(process.pid()), usesTls);
         subject.awaitReady("/-/ready");
         return subject;
     }

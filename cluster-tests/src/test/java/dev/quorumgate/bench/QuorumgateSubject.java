@@ -8,14 +8,12 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
-import javax.net.SocketFactory;
 import org.awaitility.Awaitility;
 
 /** A Quorumgate cluster to benchmark. Its nodes use production flags, without test-only tuning. */
-record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements BenchSubject {
+record QuorumgateSubject(TestCluster cluster, boolean usesTls) implements BenchSubject {
     /** Starts the nodes, and waits for the end of their warm-up, whose CPU time would distort all measurements. */
     static QuorumgateSubject start(TestRun run, int nodes, NodeSetup setup) throws IOException, InterruptedException {
         return startCold(run, nodes, setup).awaitWarmUp();
@@ -24,7 +22,7 @@ record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements 
     /** Starts the nodes, and waits only until they are ready. */
     static QuorumgateSubject startCold(TestRun run, int nodes, NodeSetup setup)
             throws IOException, InterruptedException {
-        return start(run, nodes, setup, SocketFactory.getDefault());
+        return start(run, nodes, setup, /* usesTls= */ false);
     }
 
     QuorumgateSubject awaitWarmUp() {
@@ -38,41 +36,35 @@ record QuorumgateSubject(TestCluster cluster, SocketFactory sockets) implements 
         return this;
     }
 
-    static QuorumgateSubject start(TestRun run, int nodes, NodeSetup setup, SocketFactory sockets, String... flags)
+    static QuorumgateSubject start(TestRun run, int nodes, NodeSetup setup, boolean usesTls, String... flags)
             throws IOException, InterruptedException {
         TestCluster.Builder builder = run.cluster().nodes(nodes);
         for (int node = 1; node <= nodes; node++) {
             builder.commandPrefix("n" + node, setup.prefix()).nodeFlags("n" + node, flags);
         }
-        return start(builder, setup.launcher(), sockets);
+        return start(builder, setup.launcher(), usesTls);
     }
 
-    static QuorumgateSubject start(TestCluster.Builder builder, Path launcher, SocketFactory sockets)
+    static QuorumgateSubject start(TestCluster.Builder builder, Path launcher, boolean usesTls)
             throws IOException, InterruptedException {
         QuorumgateSubject subject = new QuorumgateSubject(
                 builder.program(temporary -> List.of(launcher.toString(), "serve"))
                         .useProductionDefaults()
                         .flags("--log.level=warn")
                         .build(),
-                sockets);
+                usesTls);
         subject.cluster.startAll();
         subject.awaitReady("/-/ready");
         return subject;
     }
 
     /** Starts one node that serves HTTPS. */
-    static QuorumgateSubject startWithTls(TestRun run)
-            throws IOException, InterruptedException, GeneralSecurityException {
+    static QuorumgateSubject startWithTls(TestRun run) throws IOException, InterruptedException {
         Certificates certificates = Certificates.create(run.directory("tls"), "node");
         Path config = Files.writeString(
                 run.directory("tls").resolve("web.yml"),
                 "tls_server_config: {cert_file: node.crt, key_file: node.key}\n");
-        return start(
-                        run,
-                        1,
-                        NodeSetup.DEFAULT,
-                        BenchSubject.createTlsSocketFactory(certificates.ca()),
-                        "--web.config.file=" + config)
+        return start(run, 1, NodeSetup.DEFAULT, /* usesTls= */ true, "--web.config.file=" + config)
                 .awaitWarmUp();
     }
 

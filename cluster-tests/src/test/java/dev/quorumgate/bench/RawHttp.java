@@ -1,6 +1,8 @@
 package dev.quorumgate.bench;
 
+import dev.quorumgate.clustertests.harness.TlsClientCodec;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -8,10 +10,8 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.util.concurrent.atomic.AtomicLong;
-import javax.net.SocketFactory;
-import javax.net.ssl.SSLSocket;
-import javax.net.ssl.SSLSocketFactory;
+import java.util.Arrays;
+import java.util.Optional;
 
 /**
  * A minimal HTTP client for one keep-alive connection. It does as little work as possible, because the load generator
@@ -19,26 +19,58 @@ import javax.net.ssl.SSLSocketFactory;
  */
 final class RawHttp implements Closeable {
     private static final int TIMEOUT_MILLIS = 120_000;
-    private static final AtomicLong CONNECTIONS = new AtomicLong();
 
-    private final Socket socket;
+    private final Socket socket = new Socket();
+    private final Optional<TlsClientCodec> tls;
     private final InputStream in;
     private final byte[] scratch = new byte[64 << 10];
 
-    RawHttp(InetSocketAddress address, SocketFactory sockets) throws IOException {
-        Socket plain = new Socket();
-        plain.setTcpNoDelay(true);
-        plain.setSoTimeout(TIMEOUT_MILLIS);
-        plain.connect(address, TIMEOUT_MILLIS);
-        // A batch job is a new process, with no TLS session to resume. Java caches sessions by host name, so each
-        // connection uses a new name.
-        socket = sockets instanceof SSLSocketFactory tls
-                ? tls.createSocket(plain, "bench-" + CONNECTIONS.incrementAndGet(), 0, true)
-                : plain;
-        if (socket instanceof SSLSocket tls) {
-            tls.startHandshake();
+    RawHttp(InetSocketAddress address, boolean usesTls) throws IOException {
+        socket.setTcpNoDelay(true);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.connect(address, TIMEOUT_MILLIS);
+        tls = usesTls ? Optional.of(new TlsClientCodec()) : Optional.empty();
+        in = usesTls ? new DecryptingStream(tls.get()) : new BufferedInputStream(socket.getInputStream(), 64 << 10);
+    }
+
+    private final class DecryptingStream extends InputStream {
+        private final TlsClientCodec codec;
+        private final byte[] received = new byte[16 << 10];
+        private ByteArrayInputStream decrypted = new ByteArrayInputStream(new byte[0]);
+
+        /** Completes the handshake, whose last message leaves with the first request. */
+        DecryptingStream(TlsClientCodec codec) throws IOException {
+            this.codec = codec;
+            while (codec.isHandshaking()) {
+                socket.getOutputStream().write(codec.takeOutput());
+                receive();
+            }
         }
-        in = new BufferedInputStream(socket.getInputStream(), 64 << 10);
+
+        private void receive() throws IOException {
+            int length = socket.getInputStream().read(received);
+            if (length < 0) {
+                throw new EOFException("the connection ended");
+            }
+            decrypted = new ByteArrayInputStream(codec.decrypt(Arrays.copyOf(received, length)));
+        }
+
+        private InputStream awaitData() throws IOException {
+            while (decrypted.available() == 0) {
+                receive();
+            }
+            return decrypted;
+        }
+
+        @Override
+        public int read() throws IOException {
+            return awaitData().read();
+        }
+
+        @Override
+        public int read(byte[] target, int offset, int length) throws IOException {
+            return awaitData().read(target, offset, length);
+        }
     }
 
     /**
@@ -51,7 +83,8 @@ final class RawHttp implements Closeable {
 
     Response send(byte[] request) throws IOException {
         long startNanos = System.nanoTime();
-        socket.getOutputStream().write(request);
+        tls.ifPresent(codec -> codec.encrypt(request));
+        socket.getOutputStream().write(tls.map(TlsClientCodec::takeOutput).orElse(request));
         int status = Integer.parseInt(readLine().split(" ", 3)[1]);
         double firstByteSeconds = (System.nanoTime() - startNanos) / 1e9;
         long length = 0;
@@ -97,6 +130,7 @@ final class RawHttp implements Closeable {
 
     @Override
     public void close() throws IOException {
+        tls.ifPresent(TlsClientCodec::close);
         socket.close();
     }
 

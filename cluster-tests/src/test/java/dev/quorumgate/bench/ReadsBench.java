@@ -15,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.net.SocketFactory;
 
 /** Measures the CPU time of job views, of pattern rules and of an import. Some groups change before each read. */
 record ReadsBench(BenchPlan plan, List<NodeSetup> setups) {
@@ -207,7 +206,7 @@ record ReadsBench(BenchPlan plan, List<NodeSetup> setups) {
     }
 
     static void run(BenchSubject subject, Step step) throws IOException {
-        try (RawHttp connection = new RawHttp(subject.addresses().get(0), SocketFactory.getDefault())) {
+        try (RawHttp connection = new RawHttp(subject.addresses().get(0), /* usesTls= */ false)) {
             step.run(connection);
         }
     }

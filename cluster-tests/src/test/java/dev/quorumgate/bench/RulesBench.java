@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ObjDoubleConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import javax.net.SocketFactory;
 
 /**
  * Compares 20 rules with the largest document, on a node with the heap and the profile of a 512 MiB container. Both nodes
@@ -38,7 +37,7 @@ record RulesBench(BenchPlan plan) {
                         run,
                         1,
                         NodeSetup.BURST.withVariable("QUORUMGATE_JAVA_OPTS=-Xmx205m"),
-                        SocketFactory.getDefault(),
+                        /* usesTls= */ false,
                         "--rules.file=" + directory);
                 measure(subject, directory.resolve("team0.yml"), (name, value) -> table.add(name, column, value));
             }

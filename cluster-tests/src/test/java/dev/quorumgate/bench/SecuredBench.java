@@ -9,7 +9,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import javax.net.SocketFactory;
 
 /** Compares a {@link SecuredCluster} with etcd over TLS, and one node with a Pushgateway over TLS. */
 record SecuredBench(BenchPlan plan, List<NodeSetup> setups) {
@@ -25,8 +24,8 @@ record SecuredBench(BenchPlan plan, List<NodeSetup> setups) {
         }
 
         @Override
-        public SocketFactory sockets() {
-            return server.sockets();
+        public boolean usesTls() {
+            return server.usesTls();
         }
 
         @Override
@@ -94,15 +93,15 @@ record SecuredBench(BenchPlan plan, List<NodeSetup> setups) {
                     opensslKey));
             String config = "--web.config.file="
                     + Files.writeString(tls.resolve("web.yml"), "tls_server_config: {cert_file: crt, key_file: key}\n");
-            SocketFactory sockets = BenchSubject.createTlsSocketFactory(tls.resolve("crt"));
+
             Map<String, BenchSubject> subjects = new LinkedHashMap<>();
             for (NodeSetup setup : burst) {
                 subjects.put(
                         setup.columnTitle(1),
-                        new ConnectionPerPush(QuorumgateSubject.start(nodes.newRun(), 1, setup, sockets, config)));
+                        new ConnectionPerPush(
+                                QuorumgateSubject.start(nodes.newRun(), 1, setup, /* usesTls= */ true, config)));
             }
-            subjects.put(
-                    PUSHGATEWAY, new ConnectionPerPush(PushgatewaySubject.startWithTls(pushgateway, config, sockets)));
+            subjects.put(PUSHGATEWAY, new ConnectionPerPush(PushgatewaySubject.startWithTls(pushgateway, config)));
             for (BenchSubject subject : subjects.values()) {
                 plan.saturate(subject, WARM_UP_SECONDS / 2);
             }

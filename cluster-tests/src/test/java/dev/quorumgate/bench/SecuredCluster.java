@@ -10,14 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
-import javax.net.SocketFactory;
 
 /**
  * A cluster secured as the manual describes: three nodes with TLS on every connection, basic auth and
  * access rules.
  */
-record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, SocketFactory sockets)
-        implements BenchSubject {
+record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids) implements BenchSubject {
     private static final String WEB_CONFIG = """
             tls_server_config: {cert_file: tls.crt, key_file: tls.key}
             basic_auth_users: {batch: $2b$10$ErxIE/8T3HEJI/hIrQL.Wuzb16P69GnElIcirjSxDqtqIHN1bDnqe}
@@ -37,12 +35,12 @@ record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, Socket
     static SecuredCluster start(TestRun run, NodeSetup setup, Path tls, boolean staysCold) throws Exception {
         Path rules = Files.writeString(tls.resolve("rules.yml"), "access: [{user: batch, may: [push, delete]}]");
         Path webConfig = Files.writeString(tls.resolve("web.yml"), WEB_CONFIG);
-        SocketFactory sockets = BenchSubject.createTlsSocketFactory(tls.resolve("ca.crt"));
+
         QuorumgateSubject nodes = QuorumgateSubject.start(
                 run,
                 3,
                 setup,
-                sockets,
+                /* usesTls= */ true,
                 "--cluster.tls-dir=" + tls,
                 "--web.config.file=" + webConfig,
                 "--rules.file=" + rules,
@@ -50,7 +48,7 @@ record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, Socket
         if (!staysCold) {
             nodes.awaitWarmUp();
         }
-        return new SecuredCluster(nodes.addresses(), nodes.pids(), sockets);
+        return new SecuredCluster(nodes.addresses(), nodes.pids());
     }
 
     /** Starts HAProxy in front of these nodes. Its CPU time counts as theirs. */
@@ -66,10 +64,14 @@ record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids, Socket
         BenchSubject cluster = new SecuredCluster(
                 List.of(BenchSubject.loopback(
                         URI.create(balancer.gateway().url()).getPort())),
-                Stream.concat(pids.stream(), Stream.of(balancer.pid())).toList(),
-                sockets);
+                Stream.concat(pids.stream(), Stream.of(balancer.pid())).toList());
         cluster.awaitReady("/-/ready");
         return cluster;
+    }
+
+    @Override
+    public boolean usesTls() {
+        return true;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.quorumgate.clustertests.harness;
 
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -33,12 +32,12 @@ public final class RequestBurst {
             .collect(Collectors.joining());
 
     private final Map<String, Integer> responseCounts = new TreeMap<>();
-    private final Optional<SslContext> tls;
+    private final boolean usesTls;
     private long maxLatencyNanos;
     private int openClients;
 
-    private RequestBurst(Optional<SslContext> tls) {
-        this.tls = tls;
+    private RequestBurst(boolean usesTls) {
+        this.usesTls = usesTls;
     }
 
     /**
@@ -48,13 +47,13 @@ public final class RequestBurst {
      */
     public static RequestBurst run(List<InetSocketAddress> servers, int clients, IntFunction<byte[]> requests)
             throws IOException {
-        return new RequestBurst(Optional.empty()).send(servers, clients, requests);
+        return new RequestBurst(/* usesTls= */ false).send(servers, clients, requests);
     }
 
     /** Like {@link #run}, with a full TLS handshake for each client. */
     public static RequestBurst runOverTls(List<InetSocketAddress> servers, int clients, IntFunction<byte[]> requests)
             throws IOException {
-        return new RequestBurst(Optional.of(TlsClientCodec.createContext())).send(servers, clients, requests);
+        return new RequestBurst(/* usesTls= */ true).send(servers, clients, requests);
     }
 
     /** Returns a typical push body with ten gauges. */
@@ -131,7 +130,8 @@ public final class RequestBurst {
         private final SocketChannel channel = SocketChannel.open();
 
         Client(byte[] request, long dueNanos) throws IOException {
-            this.codec = tls.map(context -> new TlsClientCodec(context, request));
+            this.codec = usesTls ? Optional.of(new TlsClientCodec()) : Optional.empty();
+            codec.ifPresent(tls -> tls.encrypt(request));
             this.request = ByteBuffer.wrap(codec.map(TlsClientCodec::takeOutput).orElse(request));
             this.dueNanos = dueNanos;
             openClients++;

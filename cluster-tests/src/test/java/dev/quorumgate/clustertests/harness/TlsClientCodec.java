@@ -1,5 +1,6 @@
 package dev.quorumgate.clustertests.harness;
 
+import com.google.common.base.Suppliers;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufUtil;
@@ -12,41 +13,57 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
 import io.grpc.netty.shaded.io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.ByteArrayOutputStream;
+import java.io.UncheckedIOException;
 import java.util.Queue;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
 /**
- * Encrypts one request and decrypts its response, after a full handshake. Uses BoringSSL and verifies no certificate,
+ * Encrypts requests and decrypts responses, after a full handshake. Uses BoringSSL and verifies no certificate,
  * to leave the shared cores to the servers.
  */
-final class TlsClientCodec implements AutoCloseable {
+public final class TlsClientCodec implements AutoCloseable {
+    private static final Supplier<SslContext> CONTEXT = Suppliers.memoize(TlsClientCodec::createContext);
+
+    private final SslHandler tls = CONTEXT.get().newHandler(ByteBufAllocator.DEFAULT);
     private final EmbeddedChannel channel;
 
-    TlsClientCodec(SslContext context, byte[] request) {
-        SslHandler tls = context.newHandler(ByteBufAllocator.DEFAULT);
+    public TlsClientCodec() {
         tls.setHandshakeTimeoutMillis(0);
         channel = new EmbeddedChannel(tls);
+    }
+
+    private static SslContext createContext() {
+        try {
+            return SslContextBuilder.forClient()
+                    .sslProvider(SslProvider.OPENSSL)
+                    .trustManager(InsecureTrustManagerFactory.INSTANCE)
+                    .endpointIdentificationAlgorithm(null)
+                    // Every server then does the same work.
+                    .option(OpenSslContextOption.GROUPS, new String[] {"x25519", "secp256r1"})
+                    .build();
+        } catch (SSLException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public boolean isHandshaking() {
+        return !tls.handshakeFuture().isDone();
+    }
+
+    /** Adds a request to the {@linkplain #takeOutput output}, as soon as the handshake has ended. */
+    public void encrypt(byte[] request) {
         channel.writeOutbound(Unpooled.wrappedBuffer(request));
     }
 
-    static SslContext createContext() throws SSLException {
-        return SslContextBuilder.forClient()
-                .sslProvider(SslProvider.OPENSSL)
-                .trustManager(InsecureTrustManagerFactory.INSTANCE)
-                .endpointIdentificationAlgorithm(null)
-                // Every server then does the same work.
-                .option(OpenSslContextOption.GROUPS, new String[] {"x25519", "secp256r1"})
-                .build();
-    }
-
     /** Takes bytes from the server, and returns the part of the response that they complete. */
-    byte[] decrypt(byte[] received) {
+    public byte[] decrypt(byte[] received) {
         channel.writeInbound(Unpooled.wrappedBuffer(received));
         return drain(channel.inboundMessages());
     }
 
     /** Returns the bytes to send next. */
-    byte[] takeOutput() {
+    public byte[] takeOutput() {
         return drain(channel.outboundMessages());
     }
 
