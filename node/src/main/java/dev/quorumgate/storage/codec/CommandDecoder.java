@@ -123,7 +123,7 @@ final class CommandDecoder {
             case WIPE -> new Command.Wipe();
             case SET_RULES ->
                 new Command.SetRules(
-                        RulesCodec.decode(command.getSetRules()),
+                        RulesPredecoder.decode(command.getSetRules()),
                         command.hasIfRulesVersion()
                                 ? OptionalLong.of(command.getIfRulesVersion())
                                 : OptionalLong.empty());

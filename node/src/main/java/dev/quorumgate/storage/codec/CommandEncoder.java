@@ -188,8 +188,8 @@ final class CommandEncoder implements Command.Visitor<dev.quorumgate.proto.log.C
 
     @Override
     public dev.quorumgate.proto.log.Command visitSetRules(Command.SetRules change) {
-        dev.quorumgate.proto.log.Command.Builder encoded =
-                newCommandBuilder().setSetRules(RulesCodec.encode(change.rules()));
+        dev.quorumgate.proto.log.Command.Builder encoded = newCommandBuilder()
+                .setSetRules(RulesCodec.encode(change.rules()).toByteString());
         change.ifVersion().ifPresent(encoded::setIfRulesVersion);
         return encoded.build();
     }

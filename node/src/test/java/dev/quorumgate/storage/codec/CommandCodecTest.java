@@ -80,6 +80,28 @@ class CommandCodecTest {
         assertThat(decoded.format()).isEqualTo(LogFormat.OLDEST_WRITTEN);
     }
 
+    @Test
+    void rulesAreDecodedOnceBeforeTheirEntryIsApplied() throws IOException {
+        SetRules first = TestRules.set("rules: [{match: '{}', max_groups: 1}]");
+        SetRules second = TestRules.set("rules: [{match: '{}', max_groups: 2}]");
+        byte[] forwarded = CommandCodec.encode(List.of(CommandCodec.encode(first)));
+        byte[] local = CommandCodec.encode(List.of(CommandCodec.encode(second)));
+
+        assertThat(decodeRules(local)).isEqualTo(second.rules()).isSameAs(decodeRules(local));
+        assertThat(decodeRules(forwarded)).isEqualTo(first.rules()).isNotSameAs(decodeRules(forwarded));
+
+        CommandCodec.validateEntry(forwarded);
+
+        assertThat(decodeRules(forwarded)).isEqualTo(first.rules()).isSameAs(decodeRules(forwarded));
+    }
+
+    private static Rules decodeRules(byte[] entry) throws IOException {
+        return ((SetRules) CommandCodec.decode(1, ByteBuffer.wrap(entry))
+                        .commands()
+                        .get(0))
+                .rules();
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"[]", "[build, pod]"})
     void roundTripsRuleWithRunLabels(String names) throws IOException {
