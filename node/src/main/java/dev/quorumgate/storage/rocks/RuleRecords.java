@@ -23,20 +23,25 @@ import java.util.UUID;
 final class RuleRecords {
     private RuleRecords() {}
 
-    static byte[] encodeRules(ActiveRules rules) {
+    /** Returns the fields that change with each tick of the expiry clock, and with pushes that count toward a limit. */
+    static RulesRecord encodeClockAndUsage(ActiveRules rules) {
         return RulesRecord.newBuilder()
-                .setDocument(RulesCodec.encode(rules.document()))
                 .setVersion(rules.version())
                 .setClockStartNanos(rules.clock().startNanos())
                 .setClockNanos(rules.clock().nowNanos())
-                .addAllScheduledSinceNanos(rules.scheduledSince())
                 .addAllUsage(encodeUsage(rules.usage()))
-                .build()
-                .toByteArray();
+                .build();
     }
 
-    static void restoreRules(byte[] value, ViewBuilder builder) throws InvalidProtocolBufferException {
-        RulesRecord record = RulesRecord.parseFrom(value);
+    /** Returns the fields that change only with the version. */
+    static RulesRecord encodeDocument(ActiveRules rules) {
+        return RulesRecord.newBuilder()
+                .setDocument(RulesCodec.encode(rules.document()))
+                .addAllScheduledSinceNanos(rules.scheduledSince())
+                .build();
+    }
+
+    static void restoreRules(RulesRecord record, ViewBuilder builder) {
         builder.setRules(
                 RulesCodec.decode(record.getDocument()),
                 record.getVersion(),

@@ -1,6 +1,8 @@
 package dev.quorumgate.storage.rocks;
 
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.proto.store.RulesRecord;
+import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.senders.Senders;
 import dev.quorumgate.state.view.DeletedGroup;
 import dev.quorumgate.state.view.Group;
@@ -56,9 +58,7 @@ final class StateViewWriter {
             writeCountersAndTombstones(before.history(), after.history());
             writeFailuresAndPauses(before.history(), after.history());
             writeSenders(before.history().senders(), after.history().senders());
-            if (!after.rules().equals(before.rules())) {
-                putOrDelete(StoreKeys.rulesKey(), RuleRecords.encodeRules(after.rules()));
-            }
+            writeRules(before, after);
             if (!after.backlog().equals(before.backlog())) {
                 putOrDelete(StoreKeys.backlogKey(), BacklogRecords.encodeBacklog(after.backlog()));
             }
@@ -68,6 +68,25 @@ final class StateViewWriter {
         } catch (RocksDBException e) {
             throw toIoException(e);
         }
+    }
+
+    private void writeRules(StateView before, StateView after) {
+        boolean isSplit = after.logFormat() >= LogFormat.FAIR_SHARES;
+        boolean splitsNow = isSplit
+                && before.logFormat() < LogFormat.FAIR_SHARES
+                && after.rules().version() > 0;
+        if (after.rules().equals(before.rules()) && !splitsNow) {
+            return;
+        }
+        RulesRecord.Builder record = RuleRecords.encodeClockAndUsage(after.rules()).toBuilder();
+        if (!isSplit) {
+            record.mergeFrom(RuleRecords.encodeDocument(after.rules()));
+        } else if (splitsNow || after.rules().version() != before.rules().version()) {
+            putOrDelete(
+                    StoreKeys.rulesDocumentKey(),
+                    RuleRecords.encodeDocument(after.rules()).toByteArray());
+        }
+        putOrDelete(StoreKeys.rulesKey(), record.build().toByteArray());
     }
 
     private void writeNamesAndGroups(StateView before, StateView after) {

@@ -32,7 +32,10 @@ final class StoreKeys {
     /** {@code 05 job}: a {@code JobRecord}. */
     static final byte JOB = 5;
 
-    /** {@code 06}: the {@code RulesRecord}. It includes the limit usage, so that startup need not match all groups. */
+    /**
+     * {@code 06}: the {@code RulesRecord}. It includes the limit usage, so that startup need not match all groups. From
+     * log format 14 on, the fields that change only with the document are in a second record, {@code 06 01}.
+     */
     static final byte RULES = 6;
 
     /** {@code 07 id}: a {@code KeyRecord}. */
@@ -113,6 +116,10 @@ final class StoreKeys {
 
     static byte[] rulesKey() {
         return new byte[] {RULES};
+    }
+
+    static byte[] rulesDocumentKey() {
+        return new byte[] {RULES, 1};
     }
 
     static byte[] backlogKey() {

@@ -20,6 +20,7 @@ import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.codec.RulesCodec;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -166,8 +167,7 @@ public final class StoreLoader {
                         GroupFamilies.of(readFamilies(key).buildFamilies())));
             } else {
                 if (key[0] == StoreKeys.RULES) {
-                    rules = RulesCodec.decode(
-                            RulesRecord.parseFrom(records.value()).getDocument());
+                    rules = RulesCodec.decode(readRules().getDocument());
                 } else if (key[0] == StoreKeys.EXPORTER) {
                     senders.accept(SenderRecords.decodeSender(StoreKeys.parseName(key), records.value()));
                 } else if (key[0] == StoreKeys.GROUP_TOMBSTONE) {
@@ -185,6 +185,19 @@ public final class StoreLoader {
             }
         }
         return new JobMetadata(rules, tombstones, settings, failures);
+    }
+
+    /** Reads the rules from one record or two, and leaves the cursor at the last. */
+    private RulesRecord readRules() throws IOException {
+        RulesRecord first = RulesRecord.parseFrom(records.value());
+        if (first.hasDocument()) {
+            return first;
+        }
+        advance();
+        if (!hasRecord || !Arrays.equals(records.key(), StoreKeys.rulesDocumentKey())) {
+            throw new IllegalStateException("the rules document is missing");
+        }
+        return first.toBuilder().mergeFrom(records.value()).build();
     }
 
     private GroupFailures readFailures() throws IOException {
@@ -275,7 +288,7 @@ public final class StoreLoader {
                 case StoreKeys.REFUSED ->
                     builder.addRefusedGroup(
                             RunRecords.decodeRefusedPush(StoreKeys.parseGroupingKey(records.key()), records.value()));
-                case StoreKeys.RULES -> RuleRecords.restoreRules(records.value(), builder);
+                case StoreKeys.RULES -> RuleRecords.restoreRules(readRules(), builder);
                 case StoreKeys.IDEMPOTENCY_KEY ->
                     builder.addIdempotencyKey(RuleRecords.decodeIdempotencyKey(id, records.value()));
                 case StoreKeys.PROPOSER -> builder.addProposer(RuleRecords.decodeProposer(id, records.value()));

@@ -144,8 +144,7 @@ final class StoreRecords {
                 record.getSince(),
                 record.getPushSequence(),
                 record.getPushTimeNanos(),
-                new Group.Failure(
-                        record.getFailureTimeNanos(), new Reason(record.getFailureReason()), record.getFailureSource()),
+                decodeFailure(record),
                 new RecentPushers(record.getLastHost(), record.getHostBefore(), record.getHostReturns()),
                 families,
                 record.getRenewedNanos(),
@@ -154,6 +153,13 @@ final class StoreRecords {
                 record.getRenamed(),
                 record.hasRuns() ? RunRecords.decodeRunHistory(record.getRuns()) : RunHistory.NONE,
                 record.hasPace() ? RunRecords.decodeRunIntervals(record.getPace()) : RunIntervals.NONE);
+    }
+
+    /** Most groups never had a failed push, and share one object. */
+    private static Group.Failure decodeFailure(GroupRecord record) {
+        Group.Failure failure = new Group.Failure(
+                record.getFailureTimeNanos(), new Reason(record.getFailureReason()), record.getFailureSource());
+        return failure.equals(Group.Failure.NEVER) ? Group.Failure.NEVER : failure;
     }
 
     static MetricType decodeMetricType(int number, String name) {

@@ -3,7 +3,10 @@ package dev.quorumgate.storage.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.quorumgate.gateway.rules.InvalidRulesException;
+import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.metrics.model.GroupingKey;
+import dev.quorumgate.proto.store.GroupRecord;
 import dev.quorumgate.proto.store.MetaRecord;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.RandomExports;
@@ -13,6 +16,9 @@ import dev.quorumgate.state.apply.RandomRunLog;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.LogFormat;
+import dev.quorumgate.state.view.Group;
+import dev.quorumgate.state.view.GroupFamilies;
 import dev.quorumgate.state.view.ImportedKeys;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.TestStateViews;
@@ -22,6 +28,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,9 +37,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.WriteBatch;
+import org.rocksdb.WriteOptions;
 
 /**
  * Tests that loading the store returns either the state that was written or an error. Uses seeded random logs and a
@@ -112,6 +122,64 @@ class GroupStoreTest {
             assertThat(content.appliedTerm()).isEqualTo(7);
             assertThat(TestStateViews.dump(content.view())).isEqualTo(TestStateViews.dump(atCheckpoint));
         }
+    }
+
+    @Test
+    void clockTickDoesNotRewriteRulesDocument() throws Exception {
+        StateView before = viewWithLongRules(LogFormat.NEWEST);
+        try (Options options = RocksSettings.createOptions();
+                RocksDB database = RocksDB.open(options, directory.toString());
+                WriteOptions writeOptions = new WriteOptions();
+                WriteBatch batch = new WriteBatch()) {
+            new StateViewWriter(database, writeOptions, batch).write(before, tick(before, LogFormat.NEWEST));
+
+            assertThat(batch.count()).isOne();
+            assertThat(batch.getDataSize()).isLessThan(100);
+        }
+    }
+
+    @ParameterizedTest(name = "ticks in log format {0}")
+    @ValueSource(ints = {LogFormat.LASTING_RUNS, LogFormat.NEWEST})
+    void rulesOfPreviousLogFormatSurviveClockTicks(int format) throws Exception {
+        StateView view = viewWithLongRules(LogFormat.LASTING_RUNS);
+        try (GroupStore store = GroupStore.open(directory.resolve("live"), CLUSTER)) {
+            store.load();
+            store.write(view);
+            view = applyNext(view, format);
+            store.write(view);
+            view = tick(view, format);
+            store.checkpoint(view, 1, directory.resolve("checkpoint"));
+        }
+
+        try (GroupStore store = GroupStore.open(directory.resolve("checkpoint"), CLUSTER)) {
+            assertThat(store.load().view().rules()).isEqualTo(view.rules());
+        }
+    }
+
+    private static StateView viewWithLongRules(int format) throws InvalidRulesException {
+        String text = "rules: [{match: '{}', expire_after: 1h}] #" + "-".repeat(10_000);
+        return applyNext(StateView.EMPTY, format, new Command.SetRules(RulesParser.parse(text)));
+    }
+
+    private static StateView tick(StateView view, int format) {
+        StateView next =
+                applyNext(view, format, new Command.Expire(view.rules().clock().nowNanos(), 1000, List.of()));
+        assertThat(next.rules().clock()).isNotEqualTo(view.rules().clock());
+        return next;
+    }
+
+    private static StateView applyNext(StateView view, int format, Command... commands) {
+        long index = view.position().appliedIndex() + 1;
+        return CommandExecutor.apply(view, new Batch(index, 100, List.of(commands), format, OptionalLong.empty()))
+                .next();
+    }
+
+    @Test
+    void loadedGroupsShareTheirEmptyFailure() {
+        Group group =
+                StoreRecords.decodeGroup(TestPushes.key("a"), GroupRecord.getDefaultInstance(), GroupFamilies.empty());
+
+        assertThat(group.failure()).isSameAs(Group.Failure.NEVER);
     }
 
     @Test
