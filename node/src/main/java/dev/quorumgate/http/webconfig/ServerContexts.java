@@ -58,7 +58,13 @@ public final class ServerContexts {
             throws GeneralSecurityException {
         SslContextBuilder builder = SslContextBuilder.forServer(credentials.key(), credentials.chain())
                 .sslProvider(SslProvider.OPENSSL)
-                .protocols(tls.protocols())
+                // PKCS12, the default, rejects a file with more than one ordered chain.
+                .keyStoreType("JKS")
+                // BoringSSL would replace an empty list of older suites with its own.
+                .protocols(
+                        CipherSuites.TLS13_SUITES.containsAll(tls.enabledCipherSuites())
+                                ? List.of("TLSv1.3")
+                                : tls.protocols())
                 .ciphers(tls.enabledCipherSuites(), SupportedCipherSuiteFilter.INSTANCE)
                 .applicationProtocolConfig(alpn)
                 // Never asked; the default would load the system's CAs.

@@ -140,6 +140,32 @@ class TlsEnginesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"", JDK})
+    void refusesTls12IfNoneOfItsSuitesIsListed(String engine) throws Exception {
+        try (TestServer server = start("rsa", engine + "  cipher_suites: [TLS_AES_256_GCM_SHA384]\n")) {
+            assertThat(Curl.canHandshake(server.port(), "-tls1_2")).isFalse();
+            assertThat(Curl.canHandshake(server.port(), "-tls1_3")).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", JDK})
+    void acceptsRepeatedAndUnrelatedCertificatesInFile(String engine) throws Exception {
+        Path leaf = TestCertificates.certificate("ec");
+        Path chain = Files.writeString(
+                directory.resolve("chain.crt"),
+                Files.readString(leaf).repeat(2) + Files.readString(TestCertificates.certificate("rsa")));
+        String config = TestCertificates.serverTlsConfig("ec");
+        assertThat(config).contains(leaf.toString());
+        Path file = Files.writeString(
+                directory.resolve("web.yml"), config.replace(leaf.toString(), chain.toString()) + engine);
+
+        try (TestServer server = TestServer.builder().webConfig(file).start()) {
+            assertThat(Curl.get(server, "/-/healthy").output()).startsWith("OK 200 ");
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"ec", "rsa"})
     void offersPostQuantumKeyExchange(String key) throws Exception {
         SslContext context = SslContextBuilder.forClient()
