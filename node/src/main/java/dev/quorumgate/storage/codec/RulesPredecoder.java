@@ -6,6 +6,7 @@ import dev.quorumgate.state.rules.Rules;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,16 +19,17 @@ final class RulesPredecoder {
     /** Bounds how long the rules of a rejected command take memory. */
     private static final Executor LATER = CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS, Runnable::run);
 
-    private static volatile @Nullable Prepared prepared;
+    private static final AtomicReference<@Nullable Prepared> PREPARED = new AtomicReference<>();
 
-    private record Prepared(ByteString encoded, Rules rules) {}
+    private record Prepared(Object id, ByteString encoded, Rules rules) {}
 
     private RulesPredecoder() {}
 
     static void prepare(ByteString encoded) {
         try {
-            prepared = new Prepared(encoded, decode(encoded));
-            LATER.execute(() -> prepared = null);
+            Object id = new Object(); // the timer must not keep rules that newer ones have replaced
+            PREPARED.set(new Prepared(id, encoded, decode(encoded)));
+            LATER.execute(() -> PREPARED.updateAndGet(last -> last != null && last.id.equals(id) ? null : last));
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalArgumentException("the rules are damaged: " + e.getMessage(), e);
         }
@@ -35,7 +37,7 @@ final class RulesPredecoder {
 
     /** Returns the prepared rules if they have these bytes, and otherwise decodes the bytes. */
     static Rules decode(ByteString encoded) throws InvalidProtocolBufferException {
-        Prepared last = prepared;
+        Prepared last = PREPARED.get();
         return last != null && last.encoded.equals(encoded)
                 ? last.rules
                 : RulesCodec.decode(dev.quorumgate.proto.log.Rules.parseFrom(encoded));

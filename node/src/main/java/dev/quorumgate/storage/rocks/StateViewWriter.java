@@ -71,17 +71,14 @@ final class StateViewWriter {
     }
 
     private void writeRules(StateView before, StateView after) {
-        boolean isSplit = after.logFormat() >= LogFormat.FAIR_SHARES;
-        boolean splitsNow = isSplit
-                && before.logFormat() < LogFormat.FAIR_SHARES
-                && after.rules().version() > 0;
-        if (after.rules().equals(before.rules()) && !splitsNow) {
+        if (after.rules().equals(before.rules())) {
             return;
         }
         RulesRecord.Builder record = RuleRecords.encodeClockAndUsage(after.rules()).toBuilder();
-        if (!isSplit) {
+        if (after.logFormat() < LogFormat.FAIR_SHARES) {
             record.mergeFrom(RuleRecords.encodeDocument(after.rules()));
-        } else if (splitsNow || after.rules().version() != before.rules().version()) {
+        } else if (after.rules().version() != before.rules().version()
+                || !database.keyExists(StoreKeys.rulesDocumentKey())) {
             putOrDelete(
                     StoreKeys.rulesDocumentKey(),
                     RuleRecords.encodeDocument(after.rules()).toByteArray());

@@ -131,6 +131,7 @@ class GroupStoreTest {
                 RocksDB database = RocksDB.open(options, directory.toString());
                 WriteOptions writeOptions = new WriteOptions();
                 WriteBatch batch = new WriteBatch()) {
+            new StateViewWriter(database, writeOptions, batch).write(StateView.EMPTY, before);
             new StateViewWriter(database, writeOptions, batch).write(before, tick(before, LogFormat.NEWEST));
 
             assertThat(batch.count()).isOne();
