@@ -44,15 +44,17 @@ final class BurstBench {
 
     /** Sends each push over HTTPS to a {@link SecuredCluster}. */
     static Table runSecured(BenchPlan plan, List<NodeSetup> setups) throws Exception {
-        BurstBench bench = new BurstBench(plan);
-        for (NodeSetup setup : setups) {
-            bench.columns.put(
-                    setup.columnTitle(3) + ", secured",
-                    run -> SecuredCluster.start(
-                            run, setup, SecuredCluster.createCertificate(run), /* staysCold= */ true));
+        try (TestRun certificates = new TestRun(Path.of("bench/certificates"))) {
+            Path tls = SecuredCluster.createCertificate(certificates);
+            BurstBench bench = new BurstBench(plan);
+            for (NodeSetup setup : setups) {
+                bench.columns.put(
+                        setup.columnTitle(3) + ", secured",
+                        run -> SecuredCluster.start(run, setup, tls, /* staysCold= */ true));
+            }
+            bench.columns.put("etcd, TLS", run -> EtcdSubject.startWithTls(run, tls));
+            return bench.run("etcd, TLS", 0);
         }
-        bench.columns.put("etcd, TLS", run -> EtcdSubject.startWithTls(run, SecuredCluster.createCertificate(run)));
-        return bench.run("etcd, TLS", 0);
     }
 
     private Table run(String etcd, double... idleSeconds) throws Exception {

@@ -11,6 +11,7 @@ import dev.quorumgate.clustertests.harness.RequestBurst;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.machine.MemoryLimit;
 import dev.quorumgate.clustertests.harness.shipped.Balancers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,9 +19,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -175,6 +178,32 @@ class BurstTest {
         Shell.Result responses = Shell.run(command, Map.of(), "");
 
         assertThat(responses.output().lines()).hasSize(CLIENTS).containsOnly("200");
+    }
+
+    /** TLS engines take memory outside the heap. {@code -Dhandshakes=1000000} runs the test for twenty minutes. */
+    @Test
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
+    void survivesHandshakeFloodIn512Mib(TestRun run) throws Exception {
+        MemoryLimit limit = MemoryLimit.of(run, "n1", 512);
+        TestCluster cluster = BurstFixtures.clusterBuilder(run, 1)
+                .commandPrefix("n1", limit.commandPrefix())
+                .flags(writeWebConfig(run, USERS + createTlsConfig(run, run.directory("tls"))))
+                .build();
+        cluster.startAll();
+        cluster.node("n1").log().awaitMessage("is ready");
+
+        long anonymousMibMax = 0;
+        for (int sent = 0; sent < Integer.getInteger("handshakes", 20 * CLIENTS); sent += CLIENTS) {
+            RequestBurst burst = RequestBurst.runOverTls(
+                    BurstFixtures.addresses(cluster.allNodes()),
+                    CLIENTS,
+                    client -> RequestBurst.buildPush(client, AUTH_HEADER));
+            assertThat(burst.responseCounts()).isEqualTo(Map.of("200", CLIENTS));
+            anonymousMibMax = Math.max(anonymousMibMax, limit.anonymousMib());
+            run.logNote("after " + (sent + CLIENTS) + " handshakes: " + limit.anonymousMib() + " MiB apart from files");
+        }
+
+        assertThat(anonymousMibMax).isLessThan(460);
     }
 
     /** Each host sends 500 kB at 4 Mbit/s. The heap sizes are the Docker Compose default and the minimum. */

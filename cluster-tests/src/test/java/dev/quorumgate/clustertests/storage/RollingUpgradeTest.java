@@ -1,5 +1,6 @@
 package dev.quorumgate.clustertests.storage;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.Await;
@@ -14,17 +15,24 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.state.command.LogFormat;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Goal: a rolling upgrade from the previous release, with a rollback before the last member, fails no request, applies
@@ -50,16 +58,35 @@ class RollingUpgradeTest {
             """;
 
     private final List<Client> clients = new ArrayList<>();
+    private final Map<String, Gateway> gateways = new HashMap<>();
     private volatile List<ClusterNode> inService = List.of();
     private volatile boolean isStopping;
 
-    @Test
-    void failsNoRequestAndKeepsExactTotals(TestRun run) throws Exception {
+    @ParameterizedTest(name = "with TLS and a password: {0}")
+    @ValueSource(booleans = {false, true})
+    void failsNoRequestAndKeepsExactTotals(boolean isSecured, TestRun run) throws Exception {
         Program previous = OlderBuild.previousRelease();
-        TestCluster cluster = run.cluster().program(previous).start();
-        cluster.cli()
-                .applyRules(
-                        "rules: [{match: 'job=\"sum\"', aggregate: true}, {match: 'job=\"gauge\"', aggregate: true, gauges: sum}]");
+        Path tls = run.directory("tls");
+        TestCluster cluster = run.cluster()
+                .program(previous)
+                .flags(isSecured ? secure(run, tls) : new String[0])
+                .build();
+        cluster.startAll();
+        for (ClusterNode node : cluster.allNodes()) {
+            gateways.put(
+                    node.name(),
+                    isSecured
+                            ? Gateway.withTlsAndAuth(
+                                    URI.create("https://" + node.address().http()), "etl:secret")
+                            : node.gateway());
+            awaitReady(node);
+        }
+        UnaryOperator<Cli> asOperator = each -> isSecured
+                ? each.withEnv("QUORUMGATE_TLS_DIR", tls.resolve("olga").toString())
+                : each;
+        Cli cli = asOperator.apply(cluster.cli());
+        cli.applyRules(
+                "rules: [{match: 'job=\"sum\"', aggregate: true}, {match: 'job=\"gauge\"', aggregate: true, gauges: sum}]");
         inService = cluster.allNodes();
         run.addCleanup(() -> isStopping = true);
         long start = nowNanos();
@@ -73,13 +100,14 @@ class RollingUpgradeTest {
         Client upDowns = startClient((gateway, n) -> exportUpDown(gateway, "up_down", n, start + n % 2));
         Client gaugeSums = startClient((gateway, n) -> exportUpDown(gateway, "gauge", n, start + n % 2));
 
-        restartAndLead(cluster, Program.QUORUMGATE, "n1", "n2");
+        restartAndLead(cluster, cli, Program.QUORUMGATE, "n1", "n2");
         // Members of both versions must apply the rules that a new node has parsed.
-        String oldRules = cluster.cli().runChecked("rules", "get").out().strip();
-        Cli.of(run, List.of(cluster.node("n2").address().admin()))
+        String oldRules = cli.runChecked("rules", "get").out().strip();
+        asOperator
+                .apply(Cli.of(run, List.of(cluster.node("n2").address().admin())))
                 .applyRules(oldRules.replace("[", "[{match: 'job=\"none\"', expire_after: 1d},"));
-        restartAndLead(cluster, previous, "n2", "n1");
-        restartAndLead(cluster, Program.QUORUMGATE, "n1", "n2", "n3");
+        restartAndLead(cluster, cli, previous, "n2", "n1");
+        restartAndLead(cluster, cli, Program.QUORUMGATE, "n1", "n2", "n3");
         cluster.allNodes().forEach(node -> node.log().awaitMessage(NEWEST_FORMAT));
         awaitMoreRequests();
         isStopping = true;
@@ -87,7 +115,9 @@ class RollingUpgradeTest {
             client.task().get();
         }
 
-        Exposition scrape = Exposition.parse(cluster.awaitEqualStates().text());
+        cli.runChecked("verify");
+        Exposition scrape =
+                Exposition.parse(gatewayOf(cluster.node("n1")).scrapePushed().text());
         assertThat(scrape.valueOf("plain")).isEqualTo(pushes.acknowledgedCount());
         assertThat(scrape.valueOf("sum_total")).isEqualTo(sums.acknowledgedCount());
         assertThat(scrape.valueOf("quorumgate_last_run_exit_code")).isEqualTo(pings.acknowledgedCount() % 256);
@@ -101,22 +131,43 @@ class RollingUpgradeTest {
                 + clients.stream().map(Client::acknowledgedCount).toList());
     }
 
+    /** Creates the certificates and a web configuration, and returns the flags that use them. */
+    private static String[] secure(TestRun run, Path tls) throws Exception {
+        Cli cli = Cli.of(run, List.of());
+        cli.runChecked("tls", "init", "--dir=" + tls);
+        cli.runChecked("tls", "node", "localhost", "--dir=" + tls);
+        cli.runChecked("tls", "operator", "olga", "--dir=" + tls);
+        Path webConfig = Files.writeString(tls.resolve("web.yml"), """
+                tls_server_config: {cert_file: localhost/tls.crt, key_file: localhost/tls.key}
+                basic_auth_users: {etl: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2}
+                """);
+        return new String[] {"--cluster.tls-dir=" + tls.resolve("localhost"), "--web.config.file=" + webConfig};
+    }
+
+    private Gateway gatewayOf(ClusterNode node) {
+        return requireNonNull(gateways.get(node.name()));
+    }
+
+    private void awaitReady(ClusterNode node) {
+        Await.until(node + " is ready", gatewayOf(node)::isReady);
+    }
+
     /** Restarts each node with the program and makes it the leader, so that each version leads the other. */
-    private void restartAndLead(TestCluster cluster, Program program, String... names) throws Exception {
+    private void restartAndLead(TestCluster cluster, Cli cli, Program program, String... names) throws Exception {
         for (String name : names) {
             ClusterNode node = cluster.node(name);
             inService = cluster.nodesExcept(node);
             awaitMoreRequests();
-            cluster.cli().runChecked("snapshot", "create", name); // the other version must open this version's store
+            cli.runChecked("snapshot", "create", name); // the other version must open this version's store
             assertThat(node.process().stop()).isZero();
             ClusterNode restarted = cluster.replaceProgram(node, program);
             restarted.start();
-            TestCluster.awaitReady(restarted);
+            awaitReady(restarted);
             inService = cluster.allNodes();
             awaitMoreRequests();
-            cluster.cli().runChecked("leader", "transfer", name);
+            cli.runChecked("leader", "transfer", name);
             awaitMoreRequests();
-            cluster.cli().runChecked("verify");
+            cli.runChecked("verify");
         }
     }
 
@@ -163,8 +214,7 @@ class RollingUpgradeTest {
         FutureTask<Integer> task = new FutureTask<>(() -> {
             for (int number = 1; !isStopping; number++) {
                 List<ClusterNode> nodes = inService;
-                Response response =
-                        request.send(nodes.get(number % nodes.size()).gateway(), number);
+                Response response = request.send(gatewayOf(nodes.get(number % nodes.size())), number);
                 assertThat(response.status()).as("%s", response).isEqualTo(200);
                 assertThat(response.text()).doesNotContain("rejectedDataPoints");
                 acknowledged.set(number);
