@@ -32,6 +32,8 @@ public final class HandshakeFailureLogger {
 
     private static final Pattern ALERT = Pattern.compile("(?:Received fatal alert: |(?:SSLV3|TLSV1)_ALERT_)(\\w+)");
 
+    private static final Pattern BORINGSSL_ERROR = Pattern.compile("OPENSSL_internal:(\\w+)");
+
     private final Map<String, Long> loggedAtNanos = new LinkedHashMap<>();
 
     /**
@@ -87,6 +89,15 @@ public final class HandshakeFailureLogger {
             return Optional.of("the other side does not accept our certificate ("
                     + alert.group(1).toLowerCase(Locale.ROOT)
                     + "); its log has the reason, such as an unknown CA or a name that is not allowed");
+        }
+        Matcher error = BORINGSSL_ERROR.matcher(message);
+        if (error.find()) {
+            // OpenSSL sends its alert unencrypted, so BoringSSL sees only a record that is too short.
+            return Optional.of(
+                    error.group(1).equals("BAD_PACKET_LENGTH")
+                            ? "it aborted the handshake, and may not trust our certificate"
+                            : "TLS failed: "
+                                    + error.group(1).toLowerCase(Locale.ROOT).replace('_', ' '));
         }
         if (failure.getClass().getSimpleName().equals("NotSslRecordException")) {
             return Optional.of("it does not speak TLS");
