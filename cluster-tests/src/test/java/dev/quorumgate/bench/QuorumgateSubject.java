@@ -60,7 +60,7 @@ record QuorumgateSubject(TestCluster cluster, boolean usesTls) implements BenchS
 
     /** Starts one node that serves HTTPS. */
     static QuorumgateSubject startWithTls(TestRun run) throws IOException, InterruptedException {
-        Certificates certificates = Certificates.create(run.directory("tls"), "node");
+        Certificates.create(run.directory("tls"), "node");
         Path config = Files.writeString(
                 run.directory("tls").resolve("web.yml"),
                 "tls_server_config: {cert_file: node.crt, key_file: node.key}\n");
