@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import dev.quorumgate.clustertests.harness.RequestBurst;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.TlsDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -45,7 +46,7 @@ final class BurstBench {
     /** Sends each push over HTTPS to a {@link SecuredCluster}. */
     static Table runSecured(BenchPlan plan, List<NodeSetup> setups) throws Exception {
         try (TestRun certificates = new TestRun(Path.of("bench/certificates"))) {
-            Path tls = SecuredCluster.createCertificate(certificates);
+            Path tls = TlsDirectory.create(certificates).node();
             BurstBench bench = new BurstBench(plan);
             for (NodeSetup setup : setups) {
                 bench.columns.put(

@@ -99,7 +99,7 @@ record OldRunsBench(BenchPlan plan, List<NodeSetup> setups) {
     }
 
     private static void send(BenchSubject subject, byte[] request, int times) throws IOException {
-        try (RawHttp connection = new RawHttp(subject.addresses().get(0), /* usesTls= */ false)) {
+        try (RawHttp connection = subject.connect(0)) {
             for (int i = 0; i < times; i++) {
                 int status = connection.send(request).status();
                 if (status != 200) {

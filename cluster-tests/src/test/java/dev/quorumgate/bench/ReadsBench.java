@@ -206,7 +206,7 @@ record ReadsBench(BenchPlan plan, List<NodeSetup> setups) {
     }
 
     static void run(BenchSubject subject, Step step) throws IOException {
-        try (RawHttp connection = new RawHttp(subject.addresses().get(0), /* usesTls= */ false)) {
+        try (RawHttp connection = subject.connect(0)) {
             step.run(connection);
         }
     }

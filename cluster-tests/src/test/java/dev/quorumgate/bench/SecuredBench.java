@@ -2,6 +2,7 @@ package dev.quorumgate.bench;
 
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.TlsDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ record SecuredBench(BenchPlan plan, List<NodeSetup> setups) {
     private Table compareClusters() throws Exception {
         try (ConcurrentClusters clusters = new ConcurrentClusters()) {
             TestRun etcd = clusters.newRun();
-            Path tls = SecuredCluster.createCertificate(etcd);
+            Path tls = TlsDirectory.create(etcd).node();
             Map<String, BenchSubject> subjects = new LinkedHashMap<>();
             for (NodeSetup setup : setups) {
                 TestRun run = clusters.newRun();

@@ -1,9 +1,7 @@
 package dev.quorumgate.bench;
 
-import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.clustertests.harness.shipped.Balancers;
-import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -21,15 +19,6 @@ record SecuredCluster(List<InetSocketAddress> addresses, List<Long> pids) implem
             basic_auth_users: {batch: $2b$10$ErxIE/8T3HEJI/hIrQL.Wuzb16P69GnElIcirjSxDqtqIHN1bDnqe}
             """;
     private static final String CREDENTIALS = "Authorization: Basic YmF0Y2g6YmF0Y2g="; // batch:batch
-
-    /** Creates a CA and a node certificate with {@code quorumgate tls}, and returns the certificate's directory. */
-    static Path createCertificate(TestRun run) throws IOException, InterruptedException {
-        Path directory = run.directory("certificates").resolve("tls");
-        Cli cli = Cli.of(run, List.of());
-        cli.runChecked("tls", "init", "--dir=" + directory);
-        cli.runChecked("tls", "node", "localhost", "--dir=" + directory);
-        return directory.resolve("localhost");
-    }
 
     /** Starts the nodes, and waits for the end of their warm-up unless they are to stay cold. */
     static SecuredCluster start(TestRun run, NodeSetup setup, Path tls, boolean staysCold) throws Exception {

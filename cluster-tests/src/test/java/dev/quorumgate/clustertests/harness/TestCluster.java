@@ -3,6 +3,8 @@ package dev.quorumgate.clustertests.harness;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cluster of node processes named n1, n2 and so on, which stop when the test ends. Tests may add and remove members,
@@ -18,6 +21,10 @@ import java.util.stream.Collectors;
 public final class TestCluster {
     /** A long election timeout, for tests in which delays on a busy machine must not cause a leader change. */
     public static final String LONG_ELECTION_TIMEOUT = "--raft.election-timeout=5s";
+
+    private static final String CREDENTIALS = "etl:secret";
+    private static final String USERS =
+            "basic_auth_users: {etl: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2}\n";
 
     private final Builder builder;
     private final Map<String, ClusterNode> nodes;
@@ -44,6 +51,7 @@ public final class TestCluster {
 
         private final Map<String, List<String>> nodeFlags = new TreeMap<>();
         private final Map<String, List<String>> nodePrefixes = new TreeMap<>();
+        private @Nullable Path operatorTls;
 
         Builder(TestRun run) {
             this.run = run;
@@ -87,6 +95,14 @@ public final class TestCluster {
         public Builder useProductionDefaults() {
             flags.clear();
             return this;
+        }
+
+        /** Enables TLS on all ports, and a password. The cluster's CLI and the nodes' HTTP clients use both. */
+        public Builder secured() throws IOException, InterruptedException {
+            TlsDirectory tls = TlsDirectory.create(run);
+            operatorTls = tls.createOperator();
+            Path webConfig = Files.writeString(tls.root().resolve("web.yml"), tls.webConfig() + USERS);
+            return flags("--cluster.tls-dir=" + tls.node(), "--web.config.file=" + webConfig);
         }
 
         public Builder program(Program other) {
@@ -169,7 +185,10 @@ public final class TestCluster {
             mergeFlags(allFlags, nodeFlags.getOrDefault(processName, List.of()));
             command.addAll(allFlags);
             NodeProcess process = run.newProcess(processName, command);
-            return new ClusterNode(name, process, address, new Gateway(address.httpUri()), storage);
+            Gateway gateway = operatorTls == null
+                    ? new Gateway(address.httpUri())
+                    : Gateway.withTlsAndAuth(URI.create("https://" + address.http()), CREDENTIALS);
+            return new ClusterNode(name, process, address, gateway, storage);
         }
     }
 
@@ -250,9 +269,15 @@ public final class TestCluster {
 
     /** Returns a CLI with the endpoints of all running nodes. */
     public Cli cli() {
-        return Cli.of(
+        return cliFor(runningNodes());
+    }
+
+    /** Returns a CLI with the endpoints of the given nodes. */
+    public Cli cliFor(List<ClusterNode> endpoints) {
+        Cli cli = Cli.of(
                 builder.run,
-                runningNodes().stream().map(node -> node.address().admin()).toList());
+                endpoints.stream().map(node -> node.address().admin()).toList());
+        return builder.operatorTls == null ? cli : cli.withEnv("QUORUMGATE_TLS_DIR", builder.operatorTls.toString());
     }
 
     /** Creates the data directory of a stopped node from a backup. */

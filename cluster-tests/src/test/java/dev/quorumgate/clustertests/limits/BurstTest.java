@@ -3,7 +3,6 @@ package dev.quorumgate.clustertests.limits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.Await;
-import dev.quorumgate.clustertests.harness.Cli;
 import dev.quorumgate.clustertests.harness.ClusterNode;
 import dev.quorumgate.clustertests.harness.ClusterTest;
 import dev.quorumgate.clustertests.harness.Gateway;
@@ -11,6 +10,7 @@ import dev.quorumgate.clustertests.harness.RequestBurst;
 import dev.quorumgate.clustertests.harness.Shell;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.TlsDirectory;
 import dev.quorumgate.clustertests.harness.machine.MemoryLimit;
 import dev.quorumgate.clustertests.harness.shipped.Balancers;
 import java.nio.file.Files;
@@ -108,8 +108,8 @@ class BurstTest {
      */
     private static void sendBurstThroughBalancer(String program, boolean hasTls, Duration pause, TestRun run)
             throws Exception {
-        Path tls = run.directory("tls");
-        String config = writeWebConfig(run, USERS + (hasTls ? createTlsConfig(run, tls) : ""));
+        TlsDirectory tls = TlsDirectory.create(run);
+        String config = writeWebConfig(run, USERS + (hasTls ? tls.webConfig() : ""));
         TestCluster cluster = BurstFixtures.clusterBuilder(run, 3)
                 .flags(config, "--web.public-health")
                 .build();
@@ -117,7 +117,7 @@ class BurstTest {
         cluster.allNodes().forEach(node -> node.log().awaitMessage("is ready"));
         List<String> nodes =
                 cluster.allNodes().stream().map(node -> node.address().http()).toList();
-        Path ca = tls.resolve("ca.crt");
+        Path ca = tls.node().resolve("ca.crt");
         Gateway balancer = program.equals("haproxy")
                 ? Balancers.startHaProxy(run, program, nodes, "", hasTls ? List.of("NODES_CA=" + ca) : List.of())
                         .gateway()
@@ -152,9 +152,9 @@ class BurstTest {
     @ParameterizedTest(name = "{0}")
     @ValueSource(strings = {"--http1.1", "--http2"})
     void acceptsTlsBurstIn256Mib(String protocol, TestRun run) throws Exception {
-        Path tls = run.directory("tls");
+        TlsDirectory tls = TlsDirectory.create(run);
         TestCluster cluster = BurstFixtures.clusterBuilderWith256Mib(run, 1)
-                .flags(writeWebConfig(run, createTlsConfig(run, tls)))
+                .flags(writeWebConfig(run, tls.webConfig()))
                 .build();
         cluster.startAll();
         ClusterNode node = cluster.node("n1");
@@ -171,7 +171,7 @@ class BurstTest {
                 "--curves",
                 "X25519",
                 "--cacert",
-                tls.resolve("ca.crt").toString(),
+                tls.node().resolve("ca.crt").toString(),
                 "--data-binary",
                 RequestBurst.tenGaugesBody()));
 
@@ -187,7 +187,7 @@ class BurstTest {
         MemoryLimit limit = MemoryLimit.of(run, "n1", 512);
         TestCluster cluster = BurstFixtures.clusterBuilder(run, 1)
                 .commandPrefix("n1", limit.commandPrefix())
-                .flags(writeWebConfig(run, USERS + createTlsConfig(run, run.directory("tls"))))
+                .flags(writeWebConfig(run, USERS + TlsDirectory.create(run).webConfig()))
                 .build();
         cluster.startAll();
         cluster.node("n1").log().awaitMessage("is ready");
@@ -265,11 +265,4 @@ class BurstTest {
     }
 
     /** Generates certificates, and returns the TLS section of a web configuration that uses them. */
-    private static String createTlsConfig(TestRun run, Path directory) throws Exception {
-        Cli cli = Cli.of(run, List.of("localhost:1"));
-        cli.runChecked("tls", "init", "--dir=" + directory);
-        cli.runChecked("tls", "node", "host1", "--dir=" + directory);
-        return "tls_server_config: {cert_file: %1$s/host1/tls.crt, key_file: %1$s/host1/tls.key}\n"
-                .formatted(directory);
-    }
 }

@@ -12,7 +12,6 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -68,6 +67,7 @@ class SmallHeapTest {
         laggingNode.start();
         BurstFixtures.assertAllGet200(
                 run, BurstFixtures.addresses(others), 3000, BurstFixtures::pushPingOrExportRequest);
+        pushOverEach(connections);
         TestCluster.awaitReady(laggingNode);
         BurstFixtures.assertAllGet200(
                 run, BurstFixtures.addresses(cluster.allNodes()), 3000, BurstFixtures::pushPingOrExportRequest);
@@ -76,9 +76,7 @@ class SmallHeapTest {
         for (Future<Integer> load : loads) {
             assertThat(load.get()).isPositive();
         }
-        for (Socket socket : connections) {
-            assertThat(pushOverSocket(socket)).startsWith("HTTP/1.1 200");
-        }
+        pushOverEach(connections);
         cluster.awaitEqualStates();
         for (ClusterNode node : cluster.allNodes()) {
             assertThat(node.isRunning()).isTrue();
@@ -205,19 +203,29 @@ class SmallHeapTest {
             run.addCleanup(socket::close);
             socket.connect(nodes.get(i % nodes.size()));
             socket.setSoTimeout(60_000);
-            assertThat(pushOverSocket(socket) + pushOverSocket(socket))
-                    .startsWith("HTTP/1.1 200")
-                    .doesNotContain("close");
             connections.add(socket);
         }
+        pushOverEach(connections);
+        pushOverEach(connections);
         return connections;
     }
 
-    private static String pushOverSocket(Socket socket) throws IOException {
-        socket.getOutputStream().write(RequestBurst.buildPush(0, "User-Agent: a client library", "Accept: text/plain"));
-        InputStream in = socket.getInputStream();
+    /**
+     * Pushes over all connections at once. During a burst, a node closes those that have been idle for two minutes,
+     * which one push after another can take.
+     */
+    private static void pushOverEach(List<Socket> connections) throws IOException {
+        for (Socket socket : connections) {
+            socket.getOutputStream()
+                    .write(RequestBurst.buildPush(0, "User-Agent: a client library", "Accept: text/plain"));
+        }
         byte[] response = new byte[1024];
-        return new String(response, 0, Math.max(0, in.read(response)), StandardCharsets.ISO_8859_1);
+        for (Socket socket : connections) {
+            int length = Math.max(0, socket.getInputStream().read(response));
+            assertThat(new String(response, 0, length, StandardCharsets.ISO_8859_1))
+                    .startsWith("HTTP/1.1 200")
+                    .doesNotContain("close");
+        }
     }
 
     private int scrapeUntilStopped(ClusterNode node) throws Exception {

@@ -1,6 +1,5 @@
 package dev.quorumgate.clustertests.storage;
 
-import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.clustertests.harness.Await;
@@ -15,20 +14,16 @@ import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
 import dev.quorumgate.state.command.LogFormat;
-import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +42,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RollingUpgradeTest {
     private static final String NEWEST_FORMAT = "the cluster uses log format " + LogFormat.NEWEST;
     private static final int REQUESTS_PER_PHASE = 40;
+
+    /** Leaves processor time for the nodes that start. */
+    private static final Duration REQUEST_INTERVAL = Duration.ofMillis(50);
+
     private static final int DELTA = 1;
     private static final int CUMULATIVE = 2;
     private static final String EXPORT = """
@@ -58,7 +57,7 @@ class RollingUpgradeTest {
             """;
 
     private final List<Client> clients = new ArrayList<>();
-    private final Map<String, Gateway> gateways = new HashMap<>();
+
     private volatile List<ClusterNode> inService = List.of();
     private volatile boolean isStopping;
 
@@ -66,25 +65,9 @@ class RollingUpgradeTest {
     @ValueSource(booleans = {false, true})
     void failsNoRequestAndKeepsExactTotals(boolean isSecured, TestRun run) throws Exception {
         Program previous = OlderBuild.previousRelease();
-        Path tls = run.directory("tls");
-        TestCluster cluster = run.cluster()
-                .program(previous)
-                .flags(isSecured ? secure(run, tls) : new String[0])
-                .build();
-        cluster.startAll();
-        for (ClusterNode node : cluster.allNodes()) {
-            gateways.put(
-                    node.name(),
-                    isSecured
-                            ? Gateway.withTlsAndAuth(
-                                    URI.create("https://" + node.address().http()), "etl:secret")
-                            : node.gateway());
-            awaitReady(node);
-        }
-        UnaryOperator<Cli> asOperator = each -> isSecured
-                ? each.withEnv("QUORUMGATE_TLS_DIR", tls.resolve("olga").toString())
-                : each;
-        Cli cli = asOperator.apply(cluster.cli());
+        TestCluster.Builder builder = run.cluster().program(previous);
+        TestCluster cluster = (isSecured ? builder.secured() : builder).start();
+        Cli cli = cluster.cli();
         cli.applyRules(
                 "rules: [{match: 'job=\"sum\"', aggregate: true}, {match: 'job=\"gauge\"', aggregate: true, gauges: sum}]");
         inService = cluster.allNodes();
@@ -103,8 +86,7 @@ class RollingUpgradeTest {
         restartAndLead(cluster, cli, Program.QUORUMGATE, "n1", "n2");
         // Members of both versions must apply the rules that a new node has parsed.
         String oldRules = cli.runChecked("rules", "get").out().strip();
-        asOperator
-                .apply(Cli.of(run, List.of(cluster.node("n2").address().admin())))
+        cluster.cliFor(List.of(cluster.node("n2")))
                 .applyRules(oldRules.replace("[", "[{match: 'job=\"none\"', expire_after: 1d},"));
         restartAndLead(cluster, cli, previous, "n2", "n1");
         restartAndLead(cluster, cli, Program.QUORUMGATE, "n1", "n2", "n3");
@@ -115,9 +97,7 @@ class RollingUpgradeTest {
             client.task().get();
         }
 
-        cli.runChecked("verify");
-        Exposition scrape =
-                Exposition.parse(gatewayOf(cluster.node("n1")).scrapePushed().text());
+        Exposition scrape = Exposition.parse(cluster.awaitEqualStates().text());
         assertThat(scrape.valueOf("plain")).isEqualTo(pushes.acknowledgedCount());
         assertThat(scrape.valueOf("sum_total")).isEqualTo(sums.acknowledgedCount());
         assertThat(scrape.valueOf("quorumgate_last_run_exit_code")).isEqualTo(pings.acknowledgedCount() % 256);
@@ -131,27 +111,6 @@ class RollingUpgradeTest {
                 + clients.stream().map(Client::acknowledgedCount).toList());
     }
 
-    /** Creates the certificates and a web configuration, and returns the flags that use them. */
-    private static String[] secure(TestRun run, Path tls) throws Exception {
-        Cli cli = Cli.of(run, List.of());
-        cli.runChecked("tls", "init", "--dir=" + tls);
-        cli.runChecked("tls", "node", "localhost", "--dir=" + tls);
-        cli.runChecked("tls", "operator", "olga", "--dir=" + tls);
-        Path webConfig = Files.writeString(tls.resolve("web.yml"), """
-                tls_server_config: {cert_file: localhost/tls.crt, key_file: localhost/tls.key}
-                basic_auth_users: {etl: $2y$08$FLJh5iU8hlHFWClewr2ptu5SmVZW629AzzWl/KhzBP7aq3.lwLci2}
-                """);
-        return new String[] {"--cluster.tls-dir=" + tls.resolve("localhost"), "--web.config.file=" + webConfig};
-    }
-
-    private Gateway gatewayOf(ClusterNode node) {
-        return requireNonNull(gateways.get(node.name()));
-    }
-
-    private void awaitReady(ClusterNode node) {
-        Await.until(node + " is ready", gatewayOf(node)::isReady);
-    }
-
     /** Restarts each node with the program and makes it the leader, so that each version leads the other. */
     private void restartAndLead(TestCluster cluster, Cli cli, Program program, String... names) throws Exception {
         for (String name : names) {
@@ -162,7 +121,7 @@ class RollingUpgradeTest {
             assertThat(node.process().stop()).isZero();
             ClusterNode restarted = cluster.replaceProgram(node, program);
             restarted.start();
-            awaitReady(restarted);
+            TestCluster.awaitReady(restarted);
             inService = cluster.allNodes();
             awaitMoreRequests();
             cli.runChecked("leader", "transfer", name);
@@ -214,10 +173,12 @@ class RollingUpgradeTest {
         FutureTask<Integer> task = new FutureTask<>(() -> {
             for (int number = 1; !isStopping; number++) {
                 List<ClusterNode> nodes = inService;
-                Response response = request.send(gatewayOf(nodes.get(number % nodes.size())), number);
+                Response response =
+                        request.send(nodes.get(number % nodes.size()).gateway(), number);
                 assertThat(response.status()).as("%s", response).isEqualTo(200);
                 assertThat(response.text()).doesNotContain("rejectedDataPoints");
                 acknowledged.set(number);
+                LockSupport.parkNanos(REQUEST_INTERVAL.toNanos());
             }
             return acknowledged.get();
         });
@@ -228,8 +189,10 @@ class RollingUpgradeTest {
     }
 
     private void awaitMoreRequests() throws Exception {
-        for (Client client : clients) {
-            int targetCount = client.acknowledgedCount() + REQUESTS_PER_PHASE;
+        List<Integer> counts = clients.stream().map(Client::acknowledgedCount).toList();
+        for (int i = 0; i < clients.size(); i++) {
+            Client client = clients.get(i);
+            int targetCount = counts.get(i) + REQUESTS_PER_PHASE;
             Await.until(
                     "more requests are acknowledged",
                     () -> client.acknowledgedCount() >= targetCount
