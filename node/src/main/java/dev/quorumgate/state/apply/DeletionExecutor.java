@@ -99,7 +99,7 @@ final class DeletionExecutor {
     }
 
     Outcome wipe() {
-        if (entry.format().supportsMultiEntryDeletion()) {
+        if (entry.format().removesHistoryOnWipe()) {
             runRetention.onWiped(result.id());
             return startDeletion(GroupSelector.ALL, Permissions.ALL, caller.sequence());
         }

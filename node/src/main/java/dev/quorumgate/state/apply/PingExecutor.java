@@ -127,13 +127,13 @@ final class PingExecutor {
                 : ping.settings().withRunLabels(Optional.empty());
         RunHistory updated = runs;
         Optional<Reason> error = Optional.of(ping.error())
-                .filter(message -> !message.isEmpty() && entry.format().supportsRunCounters());
+                .filter(message -> !message.isEmpty() && entry.format().supportsPingSettings());
         if (entry.format().keepsPermittedSettings() && !canPushToWholeCheck(settings)) {
             settings = settings.withRunLabels(Optional.empty());
             error = Optional.of(
                     Reason.join("; ", List.of(error.orElse(Reason.NONE), Reason.ofPublic(FORBIDDEN_RUN_LABELS))));
         }
-        if (!settings.equals(JobSettings.NONE) && entry.format().supportsRunCounters()) {
+        if (!settings.equals(JobSettings.NONE) && entry.format().supportsPingSettings()) {
             updated = runs.without(Warning.Kind.SETTINGS);
             if (!entry.format().supportsGroupPingSettings()) {
                 Optional<Reason> parseError = error;

@@ -192,7 +192,7 @@ record RunRetention(EntryContext entry) {
      */
     void onWiped(long deletionId) {
         HistoryDelta history = entry.history();
-        if (!entry.format().mergesOnUndo()) {
+        if (!entry.format().movesChecksToTrash()) {
             history.wipe();
             return;
         }
@@ -214,7 +214,7 @@ record RunRetention(EntryContext entry) {
     }
 
     private void moveTombstoneToTrash(Group tombstone, long deletionId) {
-        if (entry.format().mergesOnUndo() && (tombstone.isStillExpected() || tombstone.retainsFailures())) {
+        if (entry.format().movesChecksToTrash() && (tombstone.isStillExpected() || tombstone.retainsFailures())) {
             moveToTrash(tombstone.key(), deletionId);
         }
     }

@@ -86,6 +86,20 @@ public final class EntryFormat {
     }
 
     /**
+     * Returns whether a group records the sequence number of its last push. Older entries record 0.
+     */
+    public boolean recordsPushSequence() {
+        return number >= LogFormat.BOUNDED_WORK;
+    }
+
+    /**
+     * Returns whether a wipe also removes the history that lets a job exist without groups. Older entries keep it.
+     */
+    public boolean removesHistoryOnWipe() {
+        return number >= LogFormat.BOUNDED_WORK;
+    }
+
+    /**
      * Returns whether an import respects deletions and totals, and keeps the more recent failure. In older entries,
      * only a later push prevents an import, and a rejected import counts as a job failure.
      */
@@ -211,6 +225,13 @@ public final class EntryFormat {
     }
 
     /**
+     * Returns whether a ping's job settings and their errors are stored. Older entries ignore both.
+     */
+    public boolean supportsPingSettings() {
+        return number >= LogFormat.FITTING_KEYS;
+    }
+
+    /**
      * Returns whether a ping that reuses an earlier run's ID can belong to a new run. Older entries treat it as a retry
      * for longer.
      */
@@ -325,10 +346,51 @@ public final class EntryFormat {
     }
 
     /**
-     * Returns whether undoing a deletion merges groups as a backup import does, and both restore ping settings. Older
-     * entries skip a group that was pushed again.
+     * Returns whether undoing a deletion merges groups as a backup import does. Older entries skip a group that was pushed again.
      */
     public boolean mergesOnUndo() {
+        return number >= LogFormat.CHECKS;
+    }
+
+    /**
+     * Returns whether the trash keeps the tombstones and job settings that a deletion or a wipe removes. Older entries discard them.
+     */
+    public boolean movesChecksToTrash() {
+        return number >= LogFormat.CHECKS;
+    }
+
+    /**
+     * Returns whether an expired group forgets its recent pushers. Older entries keep them.
+     */
+    public boolean clearsPushersOnExpiry() {
+        return number >= LogFormat.CHECKS;
+    }
+
+    /**
+     * Returns whether a gauge is marked as a total of exported deltas, so that a restore adds to it. Older entries merge it as its rule says.
+     */
+    public boolean tracksTotalsOfDeltas() {
+        return number >= LogFormat.CHECKS;
+    }
+
+    /**
+     * Returns whether a restore also brings back tombstones, ping settings, run hosts and run intervals. Older entries restore only the runs of a stored group.
+     */
+    public boolean restoresFullRunState() {
+        return number >= LogFormat.CHECKS;
+    }
+
+    /**
+     * Returns whether a restored summary or histogram is converted to the type that its total has now. Older entries skip it.
+     */
+    public boolean convertsRestoredDistributions() {
+        return number >= LogFormat.CHECKS;
+    }
+
+    /**
+     * Returns whether imported series are removed from deleted groups in the trash, so that an undo does not add them again. Older entries look only at deletions of series.
+     */
+    public boolean removesImportsFromDeletedGroups() {
         return number >= LogFormat.CHECKS;
     }
 

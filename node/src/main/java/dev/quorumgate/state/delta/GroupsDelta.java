@@ -453,7 +453,7 @@ public final class GroupsDelta {
     public void expire(Group group, long renewedNanos) {
         removeFamilies(group);
         // Clear the sources, because an undo treats a recorded source as evidence of a later PUT.
-        RecentPushers sources = format.mergesOnUndo() ? RecentPushers.NONE : group.sources();
+        RecentPushers sources = format.clearsPushersOnExpiry() ? RecentPushers.NONE : group.sources();
         putGroup(group.toBuilder()
                 .markExpired()
                 .sources(sources)

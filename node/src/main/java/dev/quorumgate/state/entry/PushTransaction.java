@@ -143,7 +143,7 @@ public final class PushTransaction {
     private void replaceGroup(Group old, List<GroupFamily> written, Set<String> exported, boolean overwrites) {
         Group.Builder next = old.toBuilder()
                 .recordPush(
-                        entry.format().supportsMultiEntryDeletion() ? sequence : 0,
+                        entry.format().recordsPushSequence() ? sequence : 0,
                         // An import may be older than the exports that it leaves in place.
                         exported.isEmpty() ? pushedAtNanos : Math.max(pushedAtNanos, old.pushTimeNanos()))
                 .failure(selectLastFailure(old))

@@ -51,7 +51,7 @@ record LogFormat12Totals(ProcessExport.Context context) implements ProcessExport
             }
             return writeLastValues(stored, sent, temporality);
         }
-        if (family.type() == MetricType.GAUGE && format().mergesOnUndo()) {
+        if (family.type() == MetricType.GAUGE && format().tracksTotalsOfDeltas()) {
             context.tables().openGaugeWrites(context.key()).put(family.name(), GaugeWrite.ADDED);
         }
         context.runValues().add(sent, temporality);
@@ -139,7 +139,7 @@ record LogFormat12Totals(ProcessExport.Context context) implements ProcessExport
     private GroupFamily writeLastValues(@Nullable GroupFamily stored, KeyedPoints sent, Temporality temporality)
             throws NotAddableException {
         GaugeWriter writer = context.gaugeWriter();
-        if (format().mergesOnUndo()) {
+        if (format().tracksTotalsOfDeltas()) {
             writer.endTotalOfDeltas(sent.family().name());
         }
         GaugeWriter.LastValues values = writer.selectLastValues(stored, sent, temporality);

@@ -66,7 +66,7 @@ public final class BackupImportExecutor {
         this.push = push;
         this.times = push.imported().orElseThrow();
         this.saved = times.backupState().orElseThrow();
-        this.restoresFullState = entry.format().mergesOnUndo();
+        this.restoresFullState = entry.format().restoresFullRunState();
     }
 
     public Outcome apply() {

@@ -308,7 +308,7 @@ final class GroupMerge {
             return;
         }
         Increment ruleIncrement = Increment.of(family, aggregation);
-        GaugeMode mode = entry.format().mergesOnUndo()
+        GaugeMode mode = entry.format().tracksTotalsOfDeltas()
                 ? new ExportedGauges(entry.history().senders())
                         .resolveMergeMode(group.key(), current.family(), ruleIncrement.mode())
                 : ruleIncrement.mode();
@@ -394,7 +394,7 @@ final class GroupMerge {
      * another group uses its name.
      */
     private MetricFamily convertToCurrentType(GroupFamily current, MetricFamily saved) throws NotAddableException {
-        return entry.format().mergesOnUndo()
+        return entry.format().convertsRestoredDistributions()
                         && savedGroup.hasExports()
                         && saved.type().hasSumAndCount()
                         && current.metadata().type() == Distributions.convertedType(saved.type())
@@ -403,7 +403,7 @@ final class GroupMerge {
     }
 
     private Group mergeRunHistory(Group current, boolean hasNewerPush) {
-        boolean restoresFullState = entry.format().mergesOnUndo();
+        boolean restoresFullState = entry.format().restoresFullRunState();
         RunHistory currentRuns = restoresFullState ? entry.history().runsOf(current) : current.runs();
         if (hasNewerPush && entry.format().keepsRunsOfDeletedGroups()) {
             currentRuns = RunHistoryMerger.addResolvedPushes(currentRuns, savedGroup.runs(), current.pushTimeNanos());
@@ -536,7 +536,7 @@ final class GroupMerge {
         if (deleted != null && !current.wasPushed() && deleted.group().pushTimeNanos() > savedGroup.pushTimeNanos()) {
             effects.add(BackupEffect.NEWER_IN_TRASH);
         }
-        if (entry.format().mergesOnUndo() && restorable.source() != RestorableGroup.Source.DELETED_SERIES) {
+        if (entry.format().restoresFullRunState() && restorable.source() != RestorableGroup.Source.DELETED_SERIES) {
             entry.history().removeTombstone(current.key()); // the group has its runs again
         }
         return new PushCheck(delta, checksConsistency, limits)

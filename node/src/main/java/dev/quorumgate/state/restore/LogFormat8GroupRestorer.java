@@ -81,7 +81,7 @@ public final class LogFormat8GroupRestorer {
         Group current = delta.group(old.key());
         Group restored = old.toBuilder()
                 .createdSequence(current == null ? sequence : current.createdSequence())
-                .pushSequence(entry.format().supportsMultiEntryDeletion() ? sequence : 0)
+                .pushSequence(entry.format().recordsPushSequence() ? sequence : 0)
                 .failure(current == null ? old.failure() : current.failure())
                 .families(GroupFamilies.empty())
                 .renewedNanos(delta.rules().renewalTimeNanos())

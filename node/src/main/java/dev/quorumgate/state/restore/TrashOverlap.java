@@ -32,7 +32,7 @@ record TrashOverlap(List<Long> seriesDeletions, List<Trash.Id> groupDeletions, l
                         .map(DeletedGroup::deletion)
                         .toList(),
                 entry.trash().findGroupDeletions(key).stream()
-                        .filter(any -> entry.format().mergesOnUndo())
+                        .filter(any -> entry.format().removesImportsFromDeletedGroups())
                         .map(deletion -> new Trash.Id(key, deletion))
                         .toList(),
                 savedAtNanos);
