@@ -33,7 +33,6 @@ import dev.quorumgate.app.wiring.NodeHealthState;
 import dev.quorumgate.app.wiring.NodeReporter;
 import dev.quorumgate.app.wiring.NodeTls;
 import dev.quorumgate.app.wiring.PortRestriction;
-import dev.quorumgate.app.wiring.RulesFileSync;
 import dev.quorumgate.app.wiring.ScheduledBackups;
 import dev.quorumgate.cluster.alarms.DiskSpaceMonitor;
 import dev.quorumgate.cluster.alarms.HeapUsage;
@@ -58,12 +57,14 @@ import dev.quorumgate.common.tls.MutualTls;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.delete.DeletionService;
+import dev.quorumgate.gateway.jobs.JobEvaluators;
 import dev.quorumgate.gateway.push.MemoryBudget;
 import dev.quorumgate.gateway.push.PushMonitor;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.push.PushSettings;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.rules.RulesFile;
+import dev.quorumgate.gateway.rules.RulesFileSync;
 import dev.quorumgate.gateway.telemetry.BuildInfo;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.LastBackup;
@@ -128,6 +129,7 @@ final class NodeAssembly implements Closeable {
     private final Clock quorumClock;
 
     private final PushSettings pushSettings;
+    private final JobEvaluators evaluators;
     private final HeapBudgets heap = HeapBudgets.ofThisProcess();
     private final MemoryBudget parseBudget = MemoryBudget.forParsing(heap);
     private final BuildInfo build = BuildInfo.load();
@@ -191,6 +193,7 @@ final class NodeAssembly implements Closeable {
         this.quorumClock = healthState.quorumClock().withZone(ZoneOffset.UTC);
         parseBudget.limitBorrowing(healthState.heapUsage()::freeBytes);
         this.pushSettings = PushSettings.of(config.push(), config.limits(), config.otlp());
+        this.evaluators = new JobEvaluators(healthState.readMemoryBudget().jobCache(), heap);
         HeapUsage usage = healthState.heapUsage();
         this.rulesFile = config.rulesFile()
                 .map(path -> new RulesFile(path, () -> usage.rulesBudget("this node"), usage::storedRules));
@@ -430,7 +433,8 @@ final class NodeAssembly implements Closeable {
         RaftNode node = replication.node();
         MissingUsersCheck.warnAboutLockouts(storage.identity().node(), node.latestView(), storage.webConfig());
         components.register(
-                "expiry", LeaderTasks.startExpiry(node, replication.commands(), servers.ruleMetrics(), quorumClock));
+                "expiry",
+                LeaderTasks.startExpiry(node, replication.commands(), servers.ruleMetrics(), evaluators, quorumClock));
         components.register("first scrape", ScrapeCacheWarmer.start(node.latestView(), healthState.readMemoryBudget()));
         servers.schedule()
                 .ifPresent(each -> components.register(
@@ -593,6 +597,7 @@ final class NodeAssembly implements Closeable {
                 appender,
                 services.pushes(),
                 services.deletions(),
+                evaluators,
                 refusals.countsByJob(),
                 backups,
                 diagnostics,
@@ -632,6 +637,7 @@ final class NodeAssembly implements Closeable {
         metrics.registerDroppedLogLines(Logging::droppedLines);
         metrics.registerJobMetrics(
                 new GuardedReader(node)::latestView,
+                evaluators,
                 new RecentRefusals(identity.node(), refusals, admin::collectReports));
     }
 
@@ -662,10 +668,12 @@ final class NodeAssembly implements Closeable {
                         Optional.of(new PushMonitor(metrics, refusals, identity.node()))),
                 new DeletionService(
                         appender,
+                        evaluators,
                         pushSettings.rules(),
                         config.web().adminApiEnabled(),
                         healthState.pushAdmission()::trashBytesMax,
                         quorumClock),
+                evaluators,
                 reader,
                 node::confirmLeadership,
                 supervisor.readiness(),

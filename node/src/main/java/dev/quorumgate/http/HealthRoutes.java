@@ -1,8 +1,8 @@
 package dev.quorumgate.http;
 
+import dev.quorumgate.cluster.health.Readiness;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.common.concurrent.Futures;
-import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.auth.MembershipHeaders;
 import dev.quorumgate.http.server.PlainResponse;
 import dev.quorumgate.http.server.Requests;

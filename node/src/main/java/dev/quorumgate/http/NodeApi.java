@@ -239,8 +239,8 @@ public final class NodeApi {
         MultiPushHandler push = new MultiPushHandler(node.pushes(), limits.bodies(), reads);
         GroupRoutesV2 groups = new GroupRoutesV2(reads, node.deletions(), settings.nameRules());
         SeriesRoutesV2 series = new SeriesRoutesV2(reads, node.deletions(), settings.nameRules());
-        JobRoutesV2 jobs =
-                new JobRoutesV2(reads, node.cluster().pollMembers(), node.deletions(), node.reader(), permissions);
+        JobRoutesV2 jobs = new JobRoutesV2(
+                reads, node.evaluators(), node.cluster().pollMembers(), node.deletions(), node.reader(), permissions);
         TrashRoutesV2 trash = new TrashRoutesV2(reads, node.deletions());
         NodeRoutesV2 nodeRoutes = new NodeRoutesV2(
                 node.nodeName(),
@@ -313,8 +313,8 @@ public final class NodeApi {
     }
 
     private void registerWebUiRoutes(RoutesConfig routes) {
-        PageDataLoader loader =
-                new PageDataLoader(node.nodeName(), node.reader(), node.readiness(), node.cluster(), web);
+        PageDataLoader loader = new PageDataLoader(
+                node.nodeName(), node.reader(), node.evaluators(), node.readiness(), node.cluster(), web);
         PageRoutes pages = new PageRoutes(loader, reads, node.info(), node.cluster(), web, settings.nameRules());
 
         routes.get("/", pages::serveHomePage, HandlerLabel.of("status"));

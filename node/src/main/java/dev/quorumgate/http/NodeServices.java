@@ -1,12 +1,13 @@
 package dev.quorumgate.http;
 
+import dev.quorumgate.cluster.health.Readiness;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.gateway.delete.DeletionService;
+import dev.quorumgate.gateway.jobs.JobEvaluators;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
-import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.server.ReadMemoryBudget;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +25,7 @@ public record NodeServices(
         String nodeName,
         PushService pushes,
         DeletionService deletions,
+        JobEvaluators evaluators,
         StateReader reader,
         Supplier<CompletableFuture<Boolean>> leadershipCheck,
         Readiness readiness,
@@ -39,6 +41,7 @@ public record NodeServices(
                 nodeName,
                 pushService,
                 deletions,
+                evaluators,
                 stateReader,
                 leadershipCheck,
                 readiness,

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.quorumgate.admin.service.AdminEndpoint;
 import dev.quorumgate.admin.service.FakeCluster;
 import dev.quorumgate.admin.service.UnchangingMembership;
+import dev.quorumgate.cluster.health.Readiness;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.HeapBudgets;
@@ -20,6 +21,7 @@ import dev.quorumgate.config.AllowedOrigins;
 import dev.quorumgate.config.ListenAddress;
 import dev.quorumgate.config.NodeConfig;
 import dev.quorumgate.gateway.delete.DeletionService;
+import dev.quorumgate.gateway.jobs.JobEvaluators;
 import dev.quorumgate.gateway.push.MemoryBudget;
 import dev.quorumgate.gateway.push.PushMonitor;
 import dev.quorumgate.gateway.push.PushService;
@@ -30,7 +32,6 @@ import dev.quorumgate.gateway.telemetry.BuildInfo;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
-import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.gateway.telemetry.RecentRefusals;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.http.otlp.OtlpGrpcServer;
@@ -123,7 +124,9 @@ public final class TestServer implements AutoCloseable {
         }
         BuildInfo build = new BuildInfo("test");
         metrics = new NodeMetrics(build, builder.instance);
-        metrics.registerJobMetrics(log::latestView, new RecentRefusals(NODE, refusals, CompletableFuture::new));
+        JobEvaluators evaluators = new JobEvaluators(readMemory.jobCache(), HeapBudgets.ofThisProcess());
+        metrics.registerJobMetrics(
+                log::latestView, evaluators, new RecentRefusals(NODE, refusals, CompletableFuture::new));
         memory = new MemoryBudget(builder.bodyMemory, 2 * builder.bodyMemory);
         CommandAppender appender = new CommandAppender(log, builder.pauseDetector, builder.lateThreshold);
         NodeConfig.Push push = new NodeConfig.Push(
@@ -138,7 +141,13 @@ public final class TestServer implements AutoCloseable {
                 NODE,
                 new PushService(settings, log, appender, memory, Optional.of(new PushMonitor(metrics, refusals, NODE))),
                 new DeletionService(
-                        appender, settings.rules(), builder.adminApi, () -> Long.MAX_VALUE, InstantSource.system()),
+                        appender,
+                        evaluators,
+                        settings.rules(),
+                        builder.adminApi,
+                        () -> Long.MAX_VALUE,
+                        InstantSource.system()),
+                evaluators,
                 log,
                 () -> leadership.get(),
                 readiness,
@@ -249,6 +258,7 @@ public final class TestServer implements AutoCloseable {
                 new CommandAppender(log),
                 services.pushes(),
                 services.deletions(),
+                services.evaluators(),
                 refusals.countsByJob(),
                 (out, allowStale) -> fail("no backups"),
                 () -> fail("no diagnostics"),

@@ -13,11 +13,12 @@ import dev.quorumgate.cluster.model.Membership;
 import dev.quorumgate.common.grpc.DefaultDeadlineInterceptor;
 import dev.quorumgate.common.grpc.ForwardingHeader;
 import dev.quorumgate.common.grpc.RpcChannels;
-import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.delete.DeletionService;
+import dev.quorumgate.gateway.jobs.JobEvaluators;
 import dev.quorumgate.gateway.push.PushService;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
+import dev.quorumgate.gateway.rules.RulesFileSync;
 import dev.quorumgate.gateway.telemetry.RefusalCounts;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.proto.admin.AddMemberRequest;
@@ -80,7 +81,6 @@ import dev.quorumgate.proto.admin.VerifyReply;
 import dev.quorumgate.proto.admin.VerifyRequest;
 import dev.quorumgate.proto.admin.WipeReply;
 import dev.quorumgate.proto.admin.WipeRequest;
-import dev.quorumgate.state.rules.Rules;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.StreamObserver;
@@ -104,6 +104,7 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         return thread;
     });
     private final ClusterAdmin admin;
+    private final JobEvaluators evaluators;
     private final BoundedRpcExecutor executor;
     private final CallForwarder forwarder;
     private final StatusCalls status;
@@ -137,11 +138,13 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
             CommandAppender appender,
             PushService pushService,
             DeletionService deletions,
+            JobEvaluators evaluators,
             RefusalCounts refusals,
             BackupSource backupSource,
             Supplier<HostDiagnostics> hostDiagnostics,
             List<String> joinFlags) {
         this.admin = admin;
+        this.evaluators = evaluators;
         GrpcErrors errors = new GrpcErrors(admin::clusterId);
         executor = new BoundedRpcExecutor(errors);
         forwarder = new CallForwarder(admin, channels);
@@ -152,12 +155,12 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
         verifier = new ReplicaVerifier(admin);
         alarms = new AlarmCalls(admin, forwarder);
         NameRules names = pushService.settings().nameRules();
-        groups = new GroupCalls(admin, reader, deletions, names);
+        groups = new GroupCalls(admin, reader, evaluators, deletions, names);
         series = new SeriesCalls(reader, deletions, names);
         trash = new TrashCalls(reader, deletions);
-        jobs = new JobCalls(admin, reader, deletions);
+        jobs = new JobCalls(admin, reader, evaluators, deletions);
         diagnostics = new DiagnoseCalls(admin, forwarder, reader, hostDiagnostics);
-        rules = new RulesCalls(admin, reader, appender, diagnostics);
+        rules = new RulesCalls(admin, reader, evaluators, appender, diagnostics);
         pushes = new PushCalls(pushService, errors);
         top = new TopCalls(admin, reader, new RefusedPushRanking(admin, forwarder, refusals));
         backups = new BackupCalls(backupSource);
@@ -181,17 +184,9 @@ public final class AdminEndpoint extends AdminServiceGrpc.AdminServiceImplBase i
                 new ForwardingHeader(() -> admin.self().id().toString()));
     }
 
-    /**
-     * Applies a rules document like {@code rules apply --if-version}, but also if it locks clients out. Returns its
-     * warnings.
-     */
-    public interface RulesApplier {
-        List<String> apply(Rules rules, long version, Actor actor) throws Exception;
-    }
-
     /** Returns an applier for {@code --rules.file}. It has its own log access, because that of clients waits for it. */
-    public RulesApplier newRulesApplier(StateReader reader, CommandAppender appender) {
-        RulesCalls calls = new RulesCalls(admin, reader, appender, diagnostics);
+    public RulesFileSync.Applier newRulesApplier(StateReader reader, CommandAppender appender) {
+        RulesCalls calls = new RulesCalls(admin, reader, evaluators, appender, diagnostics);
         return (rules, version, actor) ->
                 calls.applyFile(rules, version, Client.forOperator(actor), CallDeadline.after(RULES_FILE_TIMEOUT));
     }

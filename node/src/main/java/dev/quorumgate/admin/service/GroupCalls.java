@@ -10,7 +10,7 @@ import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.common.grpc.FlowControlledStream;
 import dev.quorumgate.gateway.delete.DeletionService;
 import dev.quorumgate.gateway.delete.GroupDeletion;
-import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.JobEvaluators;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.query.GroupPage;
 import dev.quorumgate.gateway.query.GroupQuery;
@@ -54,12 +54,19 @@ final class GroupCalls {
 
     private final ClusterAdmin admin;
     private final StateReader reader;
+    private final JobEvaluators evaluators;
     private final DeletionService deletions;
     private final NameRules nameRules;
 
-    GroupCalls(ClusterAdmin admin, StateReader reader, DeletionService deletions, NameRules nameRules) {
+    GroupCalls(
+            ClusterAdmin admin,
+            StateReader reader,
+            JobEvaluators evaluators,
+            DeletionService deletions,
+            NameRules nameRules) {
         this.admin = admin;
         this.reader = reader;
+        this.evaluators = evaluators;
         this.deletions = deletions;
         this.nameRules = nameRules;
     }
@@ -188,7 +195,7 @@ final class GroupCalls {
         return SelectorParser.parseGroupSelector(text.isEmpty() ? List.of() : List.of(text));
     }
 
-    private static GroupSummary toDetailedSummary(StateView view, Group group) {
+    private GroupSummary toDetailedSummary(StateView view, Group group) {
         GroupRules rules = GroupRules.of(view, group, Permissions.ALL);
         return toSummary(group).toBuilder()
                 .addAllRules(rules.appliedRules().stream().map(Object::toString).toList())
@@ -196,7 +203,8 @@ final class GroupCalls {
                         .map(time -> TimeUnit.SECONDS.toNanos(time.getEpochSecond()))
                         .orElse(0L))
                 .setAggregated(rules.isSum())
-                .setFailing(new JobEvaluator(view, Permissions.ALL, Instant.now())
+                .setFailing(evaluators
+                        .forQuery(view, Permissions.ALL, Instant.now())
                         .findFailure(group)
                         .map(FailureCause::reason)
                         .orElse(""))

@@ -13,6 +13,7 @@ import dev.quorumgate.gateway.delete.PauseRequest;
 import dev.quorumgate.gateway.delete.Retirement;
 import dev.quorumgate.gateway.jobs.GroupingHints;
 import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.JobEvaluators;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
@@ -53,11 +54,13 @@ final class JobCalls {
 
     private final ClusterAdmin admin;
     private final StateReader reader;
+    private final JobEvaluators evaluators;
     private final DeletionService deletions;
 
-    JobCalls(ClusterAdmin admin, StateReader reader, DeletionService deletions) {
+    JobCalls(ClusterAdmin admin, StateReader reader, JobEvaluators evaluators, DeletionService deletions) {
         this.admin = admin;
         this.reader = reader;
+        this.evaluators = evaluators;
         this.deletions = deletions;
     }
 
@@ -65,7 +68,7 @@ final class JobCalls {
         JobQuery query = parseQuery(request);
         ClusterView members = deadline.await(admin.collectReports());
         StateView view = deadline.await(reader.readLinearizable());
-        JobEvaluator evaluator = new JobEvaluator(view, Permissions.ALL, Instant.now());
+        JobEvaluator evaluator = evaluators.forQuery(view, Permissions.ALL, Instant.now());
         JobList jobs = query.findJobs(evaluator);
         ListJobsReply.Builder reply = ListJobsReply.newBuilder()
                 .setTotal(jobs.size())

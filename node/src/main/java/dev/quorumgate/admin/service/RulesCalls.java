@@ -10,13 +10,14 @@ import dev.quorumgate.cluster.model.ClusterAdmin;
 import dev.quorumgate.cluster.model.UnsafeOperationException;
 import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.jobs.GroupingHints;
-import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.JobEvaluators;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
 import dev.quorumgate.gateway.rules.AccessUserCheck;
 import dev.quorumgate.gateway.rules.IneffectiveSettings;
 import dev.quorumgate.gateway.rules.InvalidRulesException;
 import dev.quorumgate.gateway.rules.Omission;
+import dev.quorumgate.gateway.rules.OmissionException;
 import dev.quorumgate.gateway.rules.RuleWarnings;
 import dev.quorumgate.gateway.rules.RulesParser;
 import dev.quorumgate.gateway.rules.RulesPreview;
@@ -76,12 +77,19 @@ final class RulesCalls {
 
     private final ClusterAdmin admin;
     private final StateReader reader;
+    private final JobEvaluators evaluators;
     private final CommandAppender appender;
     private final DiagnoseCalls diagnostics;
 
-    RulesCalls(ClusterAdmin admin, StateReader reader, CommandAppender appender, DiagnoseCalls diagnostics) {
+    RulesCalls(
+            ClusterAdmin admin,
+            StateReader reader,
+            JobEvaluators evaluators,
+            CommandAppender appender,
+            DiagnoseCalls diagnostics) {
         this.admin = admin;
         this.reader = reader;
+        this.evaluators = evaluators;
         this.appender = appender;
         this.diagnostics = diagnostics;
     }
@@ -225,7 +233,7 @@ final class RulesCalls {
         reply.addAllWarnings(
                         RuleWarnings.abbreviate(IneffectiveSettings.findWarnings(rules, isReviewed, Optional.of(view))))
                 .addAllWarnings(UnmonitoredJobs.findWarnings(rules, view))
-                .addAllWarnings(GroupingHints.findWarnings(JobEvaluator.forPreview(view, rules, Instant.now())));
+                .addAllWarnings(GroupingHints.findWarnings(evaluators.forPreview(view, rules, Instant.now())));
         boolean isRejected = request.getRefuseLockout() && reply.getNeedsConfirmation();
         // The response to a lockout also lists the omissions, so that the operator sees all that --yes confirms.
         if (!request.getDryRun() && !request.getConfirmOmissions() && !isRejected) {

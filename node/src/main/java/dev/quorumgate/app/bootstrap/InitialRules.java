@@ -1,7 +1,7 @@
 package dev.quorumgate.app.bootstrap;
 
-import dev.quorumgate.app.wiring.RulesFileSync;
 import dev.quorumgate.gateway.rules.RulesFile;
+import dev.quorumgate.gateway.rules.RulesFileSync;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.command.Command;
 import dev.quorumgate.state.view.StateView;

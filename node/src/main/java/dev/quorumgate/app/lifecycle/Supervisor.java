@@ -1,8 +1,8 @@
 package dev.quorumgate.app.lifecycle;
 
 import dev.quorumgate.app.logging.Logging;
+import dev.quorumgate.cluster.health.Readiness;
 import dev.quorumgate.cluster.raft.base.NodeFaults;
-import dev.quorumgate.gateway.telemetry.Readiness;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;

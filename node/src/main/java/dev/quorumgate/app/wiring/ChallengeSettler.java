@@ -3,7 +3,7 @@ package dev.quorumgate.app.wiring;
 import dev.quorumgate.cluster.peer.PeerClient;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
-import dev.quorumgate.gateway.telemetry.Challenges;
+import dev.quorumgate.gateway.request.Challenges;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -1,16 +1,17 @@
 package dev.quorumgate.app.wiring;
 
+import dev.quorumgate.cluster.leader.EmptyLabelMerger;
+import dev.quorumgate.cluster.leader.Expirer;
 import dev.quorumgate.cluster.log.BacklogResumer;
 import dev.quorumgate.cluster.log.CommandLog;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.common.concurrent.SingleThreadExecutor;
 import dev.quorumgate.gateway.audit.Actor;
+import dev.quorumgate.gateway.jobs.JobEvaluators;
 import dev.quorumgate.gateway.jobs.RunPruner;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.CommandAppender;
-import dev.quorumgate.gateway.rules.EmptyLabelMerger;
-import dev.quorumgate.gateway.rules.Expirer;
 import dev.quorumgate.gateway.rules.GaugeSumRefresher;
 import dev.quorumgate.gateway.telemetry.RuleMetrics;
 import dev.quorumgate.state.command.Command;
@@ -33,7 +34,7 @@ public final class LeaderTasks {
      * {@link EmptyLabelMerger}. The outcomes of their commands are logged and counted in metrics.
      */
     public static SingleThreadExecutor startExpiry(
-            RaftNode node, CommandLog log, RuleMetrics metrics, InstantSource clock) {
+            RaftNode node, CommandLog log, RuleMetrics metrics, JobEvaluators evaluators, InstantSource clock) {
         Client leader = Client.forOperator(new Actor("(leader)", node.id().name()));
         CommandLog countingLog = (command, waited, isWanted) -> log.append(command, waited, isWanted)
                 .whenComplete((outcome, failure) -> {
@@ -49,7 +50,7 @@ public final class LeaderTasks {
                 new Expirer(node::latestView, append, () -> isLeader(node), System::nanoTime)::run);
         thread.schedulePeriodically(
                 Expirer.INTERVAL_MILLIS, new EmptyLabelMerger(node::latestView, append, () -> isLeader(node))::run);
-        RunPruner pruner = new RunPruner(node::latestView, append, () -> isLeader(node));
+        RunPruner pruner = new RunPruner(evaluators, node::latestView, append, () -> isLeader(node));
         thread.schedulePeriodically(RunPruner.INTERVAL_MILLIS, () -> pruner.run(clock.instant()));
         GaugeSumRefresher recounter = new GaugeSumRefresher(node::latestView, append, () -> isLeader(node));
         thread.schedulePeriodically(GaugeSumRefresher.INTERVAL_MILLIS, () -> recounter.run(clock.instant()));

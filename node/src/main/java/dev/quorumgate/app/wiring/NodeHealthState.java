@@ -6,7 +6,6 @@ import dev.quorumgate.cluster.leader.PushAdmission;
 import dev.quorumgate.cluster.leader.QuorumClock;
 import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.config.NodeConfig;
-import dev.quorumgate.gateway.jobs.cache.JobCache;
 import dev.quorumgate.http.server.ReadMemoryBudget;
 import java.time.Clock;
 
@@ -34,7 +33,7 @@ public final class NodeHealthState {
         pushAdmission = new PushAdmission(
                 config.trashBytes(), config.otlp().senderBytes(), heapUsage::toReport, quorumClock, this::pollMembers);
         heapUsage.register(HeapBudgets.Component.SCRAPE_CACHE, readMemoryBudget.cache()::heapBytes);
-        heapUsage.register(HeapBudgets.Component.JOB_CACHE, JobCache.SHARED::heapBytes);
+        heapUsage.register(HeapBudgets.Component.JOB_CACHE, readMemoryBudget.jobCache()::heapBytes);
     }
 
     public AlarmRegistry alarmRegistry() {

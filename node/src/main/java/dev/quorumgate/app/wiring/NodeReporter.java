@@ -1,5 +1,6 @@
 package dev.quorumgate.app.wiring;
 
+import dev.quorumgate.cluster.health.Readiness;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.JoiningNode;
@@ -15,7 +16,6 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.gateway.rules.RulesError;
 import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.gateway.telemetry.OutdatedLogins;
-import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.gateway.telemetry.RefusalLog;
 import dev.quorumgate.proto.admin.MemberAddress;
 import dev.quorumgate.proto.admin.Role;

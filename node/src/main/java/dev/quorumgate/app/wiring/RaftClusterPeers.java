@@ -1,6 +1,7 @@
 package dev.quorumgate.app.wiring;
 
 import dev.quorumgate.cluster.alarms.DiskSpaceMonitor;
+import dev.quorumgate.cluster.health.Readiness;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
@@ -8,7 +9,6 @@ import dev.quorumgate.cluster.peer.PeerClient;
 import dev.quorumgate.cluster.raft.RaftNode;
 import dev.quorumgate.cluster.reports.ClusterPeers;
 import dev.quorumgate.cluster.reports.LocalState;
-import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
 import java.time.Instant;

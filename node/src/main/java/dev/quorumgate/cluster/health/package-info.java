@@ -1,6 +1,6 @@
 /**
- * Detects that this node is impaired, and fences it so that it neither leads nor votes. The manual calls this stepping
- * aside. Start at {@link dev.quorumgate.cluster.health.HealthMonitor}.
+ * Tracks whether this node is ready. Detects that it is impaired, and fences it so that it neither leads nor votes. The
+ * manual calls this stepping aside. Start at {@link dev.quorumgate.cluster.health.HealthMonitor}.
  */
 @NullMarked
 package dev.quorumgate.cluster.health;

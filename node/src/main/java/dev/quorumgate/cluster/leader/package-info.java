@@ -1,6 +1,6 @@
 /**
- * The leader's decisions: which writes the members can store, and when another member should lead. Start at
- * {@code LeaderControlLoop}.
+ * The leader's decisions and periodic tasks: which writes the members can store, which groups expire, and when another
+ * member should lead. Start at {@code LeaderControlLoop}.
  */
 @NullMarked
 package dev.quorumgate.cluster.leader;

@@ -5,8 +5,14 @@ import dev.quorumgate.common.text.Utf16;
 import dev.quorumgate.metrics.model.GroupingKey;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The latest push to a group that a node rejected with a given HTTP status. Long strings are truncated.
@@ -104,5 +110,14 @@ public record RefusedPush(
                 .setTypedReason(reason.storedIfTyped())
                 .setCount(count)
                 .build();
+    }
+
+    /** Returns the first item of the client address that has the most, so that a scanner evicts its own. */
+    public static <T> T findFirstOfBusiestHost(List<T> items, Function<T, RefusedPush> pushOf) {
+        Map<String, List<T>> byHost = items.stream()
+                .collect(Collectors.groupingBy(
+                        item -> pushOf.apply(item).sourceHost(), LinkedHashMap::new, Collectors.toList()));
+        return Collections.max(byHost.values(), Comparator.comparingInt(List::size))
+                .get(0);
     }
 }

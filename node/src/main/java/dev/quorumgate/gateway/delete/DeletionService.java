@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.delete;
 
 import dev.quorumgate.common.text.Reason;
+import dev.quorumgate.gateway.jobs.JobEvaluators;
 import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.gateway.query.SeriesQuery;
 import dev.quorumgate.gateway.query.TrashQuery;
@@ -48,6 +49,7 @@ public final class DeletionService {
     private static final String UNREADABLE = "this message is hidden, because you may not read all selected groups";
 
     private final CommandAppender appender;
+    private final JobEvaluators evaluators;
     private final PushPolicy rules;
     private final DeletionGuards guards;
     private final LongSupplier trashBytesMax;
@@ -70,11 +72,13 @@ public final class DeletionService {
      */
     public DeletionService(
             CommandAppender appender,
+            JobEvaluators evaluators,
             PushPolicy rules,
             boolean adminApiEnabled,
             LongSupplier trashBytesMax,
             InstantSource clock) {
         this.appender = appender;
+        this.evaluators = evaluators;
         this.rules = rules;
         this.guards = new DeletionGuards(adminApiEnabled);
         this.trashBytesMax = trashBytesMax;
@@ -158,7 +162,7 @@ public final class DeletionService {
         Permissions permissions = client.permissions(view);
         StateView deletable = AccessControl.filterByPermission(permissions, view, Permission.DELETE);
         AccessControl.rejectIfDenied(permissions.checkForAnyGroup(Permission.SCRAPE));
-        RetirementSelection selection = new RetirementSelection(request, view, permissions);
+        RetirementSelection selection = new RetirementSelection(request, view, permissions, evaluators);
         List<GroupingKey> keys = selection.visibleKeys();
         if (keys.isEmpty()) {
             AccessControl.rejectIfDenied(selection.findPermissionError());
@@ -178,7 +182,7 @@ public final class DeletionService {
     public CompletableFuture<Retirement.Result> retire(
             Client client, StateView view, Retirement request, Supplier<CompletableFuture<StateView>> viewReader) {
         Permissions permissions = client.permissions(view);
-        RetirementSelection selection = new RetirementSelection(request, view, permissions);
+        RetirementSelection selection = new RetirementSelection(request, view, permissions, evaluators);
         List<GroupingKey> keys = selection.deletableKeys();
         if (keys.isEmpty()) {
             DeletionGuards.auditAndRejectIfDenied(
@@ -212,7 +216,7 @@ public final class DeletionService {
 
     /** Pauses or resumes a job or check. */
     public CompletableFuture<PauseRequest.Result> pause(Client client, StateView view, PauseRequest request) {
-        PauseSelection selection = new PauseSelection(request, client, view, clock.instant());
+        PauseSelection selection = new PauseSelection(request, client, view, evaluators, clock.instant());
         // An applied entry proves that all members read its format.
         if (view.logFormat() < LogFormat.FAIR_SHARES) {
             throw new RequestException(

@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.delete;
 
 import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.JobEvaluators;
 import dev.quorumgate.gateway.jobs.policy.CheckKey;
 import dev.quorumgate.gateway.request.Client;
 import dev.quorumgate.gateway.request.RequestException;
@@ -36,7 +37,7 @@ final class PauseSelection {
     private final List<Command.PausedCheck> checks = new ArrayList<>();
 
     /** Throws {@link RequestException} if the request selects no check that the client may pause. */
-    PauseSelection(PauseRequest request, Client client, StateView view, Instant now) {
+    PauseSelection(PauseRequest request, Client client, StateView view, JobEvaluators evaluators, Instant now) {
         this.request = request;
         this.client = client;
         this.permissions = client.permissions(view);
@@ -45,10 +46,10 @@ final class PauseSelection {
         this.now = now;
         this.isWholeJob = request.target().checkId().isEmpty() && permissions.isAllowedForJob(Permission.DELETE, job);
         rejectIfDenied(permissions.checkForAnyGroup(Permission.DELETE));
-        JobEvaluator visible = RetirementSelection.newEvaluator(view, permissions);
+        JobEvaluator visible = RetirementSelection.newEvaluator(evaluators, view, permissions);
         Optional<GroupingKey> id = request.target().resolveCheckKey(visible);
         List<String> denials = new ArrayList<>();
-        new JobEvaluator(view, Permissions.ALL, now).findGroupsByCheck(job).forEach((key, groups) -> {
+        evaluators.forQuery(view, Permissions.ALL, now).findGroupsByCheck(job).forEach((key, groups) -> {
             if (id.isEmpty() || groups.stream().anyMatch(group -> new CheckKey(key).matchesId(id.get(), group))) {
                 select(key, groups, denials);
             }

@@ -1,6 +1,7 @@
 package dev.quorumgate.gateway.delete;
 
 import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.JobEvaluators;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permission;
@@ -26,21 +27,23 @@ final class RetirementSelection {
     private final Retirement request;
     private final StateView view;
     private final Permissions permissions;
+    private final JobEvaluators evaluators;
     private final JobEvaluator evaluator;
     private final Optional<GroupingKey> checkKey;
     private final List<GroupingKey> readableKeys;
 
-    RetirementSelection(Retirement request, StateView view, Permissions permissions) {
+    RetirementSelection(Retirement request, StateView view, Permissions permissions, JobEvaluators evaluators) {
         this.request = request;
         this.view = view;
         this.permissions = permissions;
-        this.evaluator = newEvaluator(view, permissions);
+        this.evaluators = evaluators;
+        this.evaluator = newEvaluator(evaluators, view, permissions);
         this.checkKey = request.target().flatMap(target -> target.resolveCheckKey(evaluator));
         this.readableKeys = request.findKeys(evaluator, checkKey);
     }
 
-    static JobEvaluator newEvaluator(StateView view, Permissions readPermissions) {
-        return new JobEvaluator(
+    static JobEvaluator newEvaluator(JobEvaluators evaluators, StateView view, Permissions readPermissions) {
+        return evaluators.forQuery(
                 view.filterByPermission(readPermissions, Permission.SCRAPE), readPermissions, Instant.now());
     }
 
@@ -56,7 +59,10 @@ final class RetirementSelection {
         Set<GroupingKey> keys = new TreeSet<>(readableKeys);
         if (!permissions.isAllowedForAll(Permission.SCRAPE)) {
             keys.addAll(request.findKeys(
-                    newEvaluator(view, Permissions.of(Permission.SCRAPE, permissions.selectors(Permission.DELETE))),
+                    newEvaluator(
+                            evaluators,
+                            view,
+                            Permissions.of(Permission.SCRAPE, permissions.selectors(Permission.DELETE))),
                     checkKey));
         }
         return keys.stream()

@@ -1,7 +1,5 @@
 package dev.quorumgate.gateway.jobs;
 
-import com.google.common.primitives.Ints;
-import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.common.tree.Leaf;
 import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.gateway.jobs.cache.EvaluationClock;
@@ -14,7 +12,6 @@ import dev.quorumgate.gateway.jobs.policy.CheckKey;
 import dev.quorumgate.gateway.request.Redactor;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.rules.Permissions;
-import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.select.GroupSelector;
 import dev.quorumgate.state.select.Selection;
 import dev.quorumgate.state.select.SelectorTooExpensiveException;
@@ -31,6 +28,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -46,51 +44,28 @@ public final class JobEvaluator {
     /** The number of groups up to which a job needs so little memory that requests evaluate it concurrently. */
     private static final int SMALL_JOB_GROUPS = 50;
 
-    /**
-     * Larger jobs take megabytes, which a nearly full heap cannot spare for every request. Scrapes have their own lock,
-     * so that they do not wait for a page.
-     */
-    private static final Object SCRAPE_LOCK = new Object();
-
-    private static final Object QUERY_LOCK = new Object();
-
-    /** The number of groups beyond which the heap holds only one evaluation, so that pages take the lock of scrapes. */
-    private static final int HUGE_JOB_GROUPS =
-            Ints.saturatedCast(HeapBudgets.ofThisProcess().heapBytes() / 2048);
-
     private final StateView view;
     private final JobReader reader;
     private final Instant now;
     private final JobCache cache;
-    private final Object lock;
+
+    /** Selects the lock under which a large job is evaluated. */
+    private final BiFunction<JobReader, String, Object> locks;
 
     /** The time limits by check key hash, because a page may list many groups of one large check. */
     private final Map<Long, Duration> defaultLimits = new HashMap<>();
 
-    /**
-     * Creates an evaluator for a client.
-     *
-     * @param view the state view, filtered to the groups that the client may scrape
-     */
-    public JobEvaluator(StateView view, Permissions permissions, Instant now) {
-        this(view, permissions, now, JobCache.SHARED, QUERY_LOCK);
-    }
-
-    JobEvaluator(StateView view, Permissions permissions, Instant now, JobCache cache, Object lock) {
+    JobEvaluator(
+            StateView view,
+            Permissions permissions,
+            Instant now,
+            JobCache cache,
+            BiFunction<JobReader, String, Object> locks) {
         this.view = view;
         this.reader = new JobReader(view, permissions, now);
         this.now = now;
         this.cache = cache;
-        this.lock = lock;
-    }
-
-    static JobEvaluator forScrape(StateView view, Permissions permissions, Instant now) {
-        return new JobEvaluator(view, permissions, now, JobCache.SHARED, SCRAPE_LOCK);
-    }
-
-    /** Creates an evaluator for rules that are not in effect. */
-    public static JobEvaluator forPreview(StateView view, Rules rules, Instant now) {
-        return new JobEvaluator(view.previewRules(rules), Permissions.ALL, now, JobCache.NONE, QUERY_LOCK);
+        this.locks = locks;
     }
 
     /** Returns the named job with its checks, or empty if the job does not exist. */
@@ -302,7 +277,7 @@ public final class JobEvaluator {
         if (reader.hasAtMost(job, SMALL_JOB_GROUPS)) {
             return work.get();
         }
-        synchronized (reader.hasAtMost(job, HUGE_JOB_GROUPS) ? lock : SCRAPE_LOCK) {
+        synchronized (locks.apply(reader, job)) {
             return work.get();
         }
     }
@@ -323,7 +298,7 @@ public final class JobEvaluator {
         return reader;
     }
 
-    Instant now() {
+    public Instant now() {
         return now;
     }
 }

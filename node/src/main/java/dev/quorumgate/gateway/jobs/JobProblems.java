@@ -7,9 +7,7 @@ import dev.quorumgate.gateway.checks.AlertLabels;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.policy.JobPolicy;
-import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.runs.JobRunCounters;
-import dev.quorumgate.state.view.StateView;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -46,19 +44,11 @@ public record JobProblems(
     /** What a dashboard shows of a job. The team and the display name may be empty. */
     public record Overview(String job, Job.State state, String team, String displayName) {}
 
-    public static JobProblems of(StateView view, Instant now) {
-        return of(view, Permissions.ALL, now);
-    }
-
     /**
      * Finds the problems in a view that is filtered for a client. They never include details, because everybody who can
      * query Prometheus or receives its alerts would see them.
      */
-    public static JobProblems of(StateView view, Permissions permissions, Instant now) {
-        return of(JobEvaluator.forScrape(view, permissions, now));
-    }
-
-    static JobProblems of(JobEvaluator evaluator) {
+    public static JobProblems of(JobEvaluator evaluator) {
         Instant now = evaluator.now();
         TopK<JobAlert> alerts = new TopK<>(JobProblems::compareUrgency, ALERTS_MAX);
         TopK<Map.Entry<String, Duration>> overdue = new TopK<>(

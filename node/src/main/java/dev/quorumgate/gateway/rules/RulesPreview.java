@@ -1,5 +1,6 @@
 package dev.quorumgate.gateway.rules;
 
+import dev.quorumgate.cluster.leader.ExpiredSeriesFinder;
 import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.MetricFamily;

@@ -1,5 +1,5 @@
 /**
- * Parses the rules document, previews its effects, and proposes the expiry of groups.
+ * Parses the rules document, previews its effects, and keeps it in step with the members' rules files.
  * {@link dev.quorumgate.gateway.rules.RulesParser} defines the document's keys. The {@code state} package enforces the
  * rules.
  */

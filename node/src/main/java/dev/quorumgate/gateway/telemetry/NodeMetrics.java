@@ -7,6 +7,7 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.cluster.model.ReplicationStatistics;
 import dev.quorumgate.cluster.reports.MemberReports;
+import dev.quorumgate.gateway.jobs.JobEvaluators;
 import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.metrics.model.Label;
@@ -29,11 +30,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The registry of a node's own metrics. Metrics that the Pushgateway also has keep their names, labels and HELP
@@ -58,7 +59,8 @@ public final class NodeMetrics {
     private final Summary scrapeWrite;
     private final Counter scrapes;
     private final Counter hiddenFamilyCount;
-    private volatile @Nullable RecentRefusals recentRefusals;
+    private volatile BiFunction<StateView, Permissions, List<MetricFamily>> jobMetrics =
+            (view, permissions) -> List.of();
 
     /** The result of a scrape of pushed metrics. */
     public enum ScrapeResult {
@@ -283,20 +285,17 @@ public final class NodeMetrics {
     }
 
     /** Registers the metrics about overdue and failing jobs. */
-    public void registerJobMetrics(Supplier<StateView> latestView, RecentRefusals recent) {
-        recentRefusals = recent;
-        registry.register(new JobMetrics(() -> findJobProblems(latestView.get(), Permissions.ALL)));
-    }
-
-    private JobProblems findJobProblems(StateView view, Permissions permissions) {
-        JobProblems problems = JobProblems.of(view, permissions, Instant.now());
-        RecentRefusals recent = recentRefusals;
-        return recent == null ? problems : problems.explainWith(() -> recent.read(view, permissions));
+    public void registerJobMetrics(Supplier<StateView> latestView, JobEvaluators evaluators, RecentRefusals recent) {
+        BiFunction<StateView, Permissions, JobProblems> problems =
+                (view, permissions) -> JobProblems.of(evaluators.forScrape(view, permissions, Instant.now()))
+                        .explainWith(() -> recent.read(view, permissions));
+        jobMetrics = problems.andThen(NodeMetrics::collectJobMetrics);
+        registry.register(new JobMetrics(() -> problems.apply(latestView.get(), Permissions.ALL)));
     }
 
     /** Returns only the metrics about the jobs in a view that is filtered for a client. */
     public List<MetricFamily> collectJobMetrics(StateView view, Permissions permissions) {
-        return collectJobMetrics(findJobProblems(view, permissions));
+        return jobMetrics.apply(view, permissions);
     }
 
     /**

@@ -1,17 +1,15 @@
 package dev.quorumgate.gateway.telemetry;
 
 import dev.quorumgate.cluster.model.RefusedPush;
+import dev.quorumgate.gateway.request.Challenges;
 import dev.quorumgate.gateway.request.RefusalReason;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -40,7 +38,7 @@ public final class RefusalLog {
         this(System::nanoTime);
     }
 
-    RefusalLog(LongSupplier nanoTime) {
+    public RefusalLog(LongSupplier nanoTime) {
         this.challenges = new Challenges(nanoTime);
     }
 
@@ -95,19 +93,10 @@ public final class RefusalLog {
         List<RefusedPush> jobEntries =
                 list.stream().filter(each -> each.job().equals(push.job())).toList();
         if (jobEntries.size() > UNAUTHORIZED_PER_JOB_MAX) {
-            list.remove(findFirstOfBusiestHost(jobEntries, Function.identity()));
+            list.remove(RefusedPush.findFirstOfBusiestHost(jobEntries, Function.identity()));
         } else if (list.size() > UNAUTHORIZED_MAX) {
-            list.remove(findFirstOfBusiestHost(list, Function.identity()));
+            list.remove(RefusedPush.findFirstOfBusiestHost(list, Function.identity()));
         }
-    }
-
-    /** Returns the first item of the client address that has the most, so that a scanner evicts its own. */
-    static <T> T findFirstOfBusiestHost(List<T> items, Function<T, RefusedPush> pushOf) {
-        Map<String, List<T>> byHost = items.stream()
-                .collect(Collectors.groupingBy(
-                        item -> pushOf.apply(item).sourceHost(), LinkedHashMap::new, Collectors.toList()));
-        return Collections.max(byHost.values(), Comparator.comparingInt(List::size))
-                .get(0);
     }
 
     /**

@@ -1,11 +1,11 @@
 package dev.quorumgate.http.auth;
 
+import dev.quorumgate.cluster.health.Readiness;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.common.concurrent.RateLimit;
 import dev.quorumgate.common.tls.CertificateNames;
 import dev.quorumgate.gateway.telemetry.NodeMetrics;
 import dev.quorumgate.gateway.telemetry.OutdatedLogins;
-import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.webconfig.WebConfig;
 import dev.quorumgate.http.webconfig.WebConfigFile;
 import dev.quorumgate.state.rules.Grant;

@@ -1,5 +1,6 @@
 package dev.quorumgate.http.pages;
 
+import dev.quorumgate.cluster.health.Readiness;
 import dev.quorumgate.cluster.log.ReadUnavailableException;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.Alarm;
@@ -7,9 +8,9 @@ import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.common.concurrent.Futures;
 import dev.quorumgate.config.NodeConfig;
+import dev.quorumgate.gateway.jobs.JobEvaluators;
 import dev.quorumgate.gateway.request.AccessControl;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
-import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.pages.view.DisplayFormat;
 import dev.quorumgate.http.pages.view.HealthSummary;
 import dev.quorumgate.http.pages.view.Notice;
@@ -49,15 +50,22 @@ public final class PageDataLoader {
 
     private final String nodeName;
     private final StateReader reader;
+    private final JobEvaluators evaluators;
     private final Readiness readiness;
     private final ClusterInfo cluster;
     private final NodeConfig.Web web;
     private final LocalPermissions localPermissions;
 
     public PageDataLoader(
-            String nodeName, StateReader reader, Readiness readiness, ClusterInfo cluster, NodeConfig.Web web) {
+            String nodeName,
+            StateReader reader,
+            JobEvaluators evaluators,
+            Readiness readiness,
+            ClusterInfo cluster,
+            NodeConfig.Web web) {
         this.nodeName = nodeName;
         this.reader = reader;
+        this.evaluators = evaluators;
         this.readiness = readiness;
         this.cluster = cluster;
         this.web = web;
@@ -112,10 +120,8 @@ public final class PageDataLoader {
             StateView stateView = read.stateView.filterByPermission(permissions, Permission.SCRAPE, job);
             return new LoadedData(
                     PageData.of(
-                            stateView,
-                            AccessControl.filterByPermission(permissions, members),
-                            permissions,
-                            Instant.now()),
+                            evaluators.forQuery(stateView, permissions, Instant.now()),
+                            AccessControl.filterByPermission(permissions, members)),
                     read.stalenessWarning);
         });
     }

@@ -1,9 +1,9 @@
 package dev.quorumgate.http.push;
 
 import dev.quorumgate.gateway.push.PushService;
+import dev.quorumgate.gateway.request.Challenges;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
-import dev.quorumgate.gateway.telemetry.Challenges;
 import dev.quorumgate.http.server.OtlpResponse;
 import dev.quorumgate.http.server.Requests;
 import dev.quorumgate.metrics.format.NameRules;

@@ -8,6 +8,7 @@ import dev.quorumgate.gateway.delete.JobTarget;
 import dev.quorumgate.gateway.delete.PauseRequest;
 import dev.quorumgate.gateway.delete.Retirement;
 import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.JobEvaluators;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.query.JobQuery;
 import dev.quorumgate.gateway.query.Parameters;
@@ -31,6 +32,7 @@ import java.util.function.Supplier;
 /** Handles the {@code /api/v2} routes that list, retire and pause jobs, and list refused pushes. */
 public final class JobRoutesV2 {
     private final LinearizableReads reads;
+    private final JobEvaluators evaluators;
     private final Supplier<CompletableFuture<ClusterView>> memberReports;
     private final DeletionService deletions;
     private final StateReader reader;
@@ -38,11 +40,13 @@ public final class JobRoutesV2 {
 
     public JobRoutesV2(
             LinearizableReads reads,
+            JobEvaluators evaluators,
             Supplier<CompletableFuture<ClusterView>> memberReports,
             DeletionService deletions,
             StateReader reader,
             LocalPermissions localPermissions) {
         this.reads = reads;
+        this.evaluators = evaluators;
         this.memberReports = memberReports;
         this.deletions = deletions;
         this.reader = reader;
@@ -54,7 +58,7 @@ public final class JobRoutesV2 {
         ctx.future(() -> memberReports
                 .get()
                 .thenCompose(members -> reads.respondForJob(ctx, query.job(), (view, out) -> {
-                    JobEvaluator evaluator = new JobEvaluator(view, Requests.permissions(ctx, view), Instant.now());
+                    JobEvaluator evaluator = evaluators.forQuery(view, Requests.permissions(ctx, view), Instant.now());
                     JobList jobs = query.findJobs(evaluator);
                     JsonResponse.stream(ctx, JobsV2.buildJobList(view, members, query, evaluator, jobs), out);
                 })));

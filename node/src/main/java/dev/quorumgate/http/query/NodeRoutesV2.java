@@ -1,10 +1,10 @@
 package dev.quorumgate.http.query;
 
+import dev.quorumgate.cluster.health.Readiness;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.ClusterConfiguration;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.gateway.telemetry.NodeInfo;
-import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.http.json.NodeV2;
 import dev.quorumgate.http.server.JsonResponse;
 import dev.quorumgate.http.server.QueryParameters;

@@ -1,11 +1,11 @@
 package dev.quorumgate.http.server;
 
+import dev.quorumgate.cluster.health.Readiness;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.RaftStatus;
 import dev.quorumgate.gateway.request.RefusalReason;
 import dev.quorumgate.gateway.request.RequestException;
 import dev.quorumgate.gateway.telemetry.ClusterInfo;
-import dev.quorumgate.gateway.telemetry.Readiness;
 import dev.quorumgate.state.rules.Permissions;
 import dev.quorumgate.state.view.StateView;
 import io.javalin.http.Context;

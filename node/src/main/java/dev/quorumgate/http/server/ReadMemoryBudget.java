@@ -34,6 +34,7 @@ public final class ReadMemoryBudget {
     private static final Duration ABORT_TIMEOUT = Duration.ofMillis(200);
 
     private final ScrapeCache cache;
+    private final JobCache jobCache;
     private final long oldViewBytesMax;
 
     /** The in-flight responses, each with a latch that opens when the response terminates. */
@@ -56,6 +57,7 @@ public final class ReadMemoryBudget {
 
     public ReadMemoryBudget(HeapBudgets budgets) {
         this.cache = new ScrapeCache(budgets.budgetOf(HeapBudgets.Component.SCRAPE_CACHE));
+        this.jobCache = new JobCache(budgets.budgetOf(HeapBudgets.Component.JOB_CACHE));
         this.oldViewBytesMax = budgets.budgetOf(HeapBudgets.Component.OLD_VIEWS);
     }
 
@@ -63,10 +65,14 @@ public final class ReadMemoryBudget {
         return cache;
     }
 
+    public JobCache jobCache() {
+        return jobCache;
+    }
+
     /** Lets the caches grow by at most the given number of bytes in total. */
     public void limitCacheGrowth(long headroomBytes) {
         cache.limitGrowth(headroomBytes - headroomBytes / 4);
-        JobCache.SHARED.limitGrowth(headroomBytes / 4);
+        jobCache.limitGrowth(headroomBytes / 4);
     }
 
     /**
@@ -95,7 +101,7 @@ public final class ReadMemoryBudget {
      */
     public LongSupplier releaseMemory(StateView latest, List<RetainedView> otherViews) {
         cache.clearAndSuspend();
-        JobCache.SHARED.clearAndSuspend();
+        jobCache.clearAndSuspend();
         List<RetainedView> newestFirst = Stream.concat(responses.keySet().stream(), otherViews.stream())
                 .sorted(Comparator.comparingLong(each -> -each.view.position().appliedIndex()))
                 .toList();

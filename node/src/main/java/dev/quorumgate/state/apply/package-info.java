@@ -1,6 +1,6 @@
 /**
- * Applies a batch of commands to a state view, with bounded work. Only this package and the executors that it calls
- * change the state. Start at {@link dev.quorumgate.state.apply.CommandExecutor}.
+ * What each command means: the dispatcher, and the executors that decide a command's outcome and request its changes.
+ * Start at {@link dev.quorumgate.state.apply.CommandExecutor}.
  */
 @NullMarked
 package dev.quorumgate.state.apply;

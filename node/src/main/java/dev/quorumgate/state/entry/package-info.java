@@ -1,6 +1,6 @@
 /**
- * The state and helpers that all command executors share while one log entry is applied. Start with
- * {@link dev.quorumgate.state.entry.EntryContext}.
+ * What the commands of one log entry share: the context that holds its deltas, and the steps that several commands
+ * need, such as storing a push. Start at {@link dev.quorumgate.state.entry.EntryContext}.
  */
 @NullMarked
 package dev.quorumgate.state.entry;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.quorumgate.cluster.raft.logfile.OfflineRaftStorage;
-import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
+import dev.quorumgate.gateway.jobs.TestJobs;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.scrape.Compression;
 import dev.quorumgate.gateway.scrape.Scrape;
@@ -116,7 +116,7 @@ record RecordedRelease(Path directory) {
     private static Map<String, JsonNode> evaluateJobs(StateView view) throws IOException {
         Instant now = Instant.ofEpochSecond(0, view.position().timeNanos());
         Map<String, JsonNode> jobs = new TreeMap<>();
-        for (Job job : JobList.of(new JobEvaluator(view, Permissions.ALL, now), name -> true)
+        for (Job job : JobList.of(TestJobs.evaluator(view, Permissions.ALL, now), name -> true)
                 .page(0, Integer.MAX_VALUE)) {
             ByteArrayOutputStream json = new ByteArrayOutputStream();
             JobsV2.buildJobEntry(job).writeTo(json);

@@ -63,7 +63,7 @@ class AdviceTest {
                 assertThat(job().state()).isEqualTo(before);
             }
             if (day < diesOn) {
-                assertThat(JobProblems.of(replica.view(), now()).alerts())
+                assertThat(TestJobs.problems(replica.view(), now()).alerts())
                         .allMatch(alert -> alert.labels().containsValue("learned"));
             } else if (day - 5 > diesOn) {
                 assertThat(job().state()).isEqualTo(Job.State.OVERDUE);
@@ -133,7 +133,7 @@ class AdviceTest {
     }
 
     private Job job() {
-        return new JobEvaluator(replica.view(), Permissions.ALL, now())
+        return TestJobs.evaluator(replica.view(), Permissions.ALL, now())
                 .findJob("a")
                 .orElseThrow();
     }

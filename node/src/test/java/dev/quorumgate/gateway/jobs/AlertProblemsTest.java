@@ -75,7 +75,7 @@ class AlertProblemsTest {
             replica.run(TestPushes.put(TestPushes.key("pushes")));
         }
 
-        assertThat(JobProblems.of(replica.view(), now().plus(Duration.ofDays(4)))
+        assertThat(TestJobs.problems(replica.view(), now().plus(Duration.ofDays(4)))
                         .alerts())
                 .extracting(JobAlert::labels)
                 .containsExactly(
@@ -90,7 +90,7 @@ class AlertProblemsTest {
     }
 
     private List<String> alertedIds() {
-        return JobProblems.of(replica.view(), now()).alerts().stream()
+        return TestJobs.problems(replica.view(), now()).alerts().stream()
                 .map(alert -> alert.labels().getOrDefault("id", ""))
                 .toList();
     }

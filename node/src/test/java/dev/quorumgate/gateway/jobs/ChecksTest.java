@@ -47,7 +47,7 @@ class ChecksTest {
     }
 
     private Job job() {
-        return new JobEvaluator(server.log.latestView(), Permissions.ALL, Instant.now())
+        return TestJobs.evaluator(server.log.latestView(), Permissions.ALL, Instant.now())
                 .findJob("a")
                 .orElseThrow();
     }

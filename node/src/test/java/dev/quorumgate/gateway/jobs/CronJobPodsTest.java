@@ -55,7 +55,7 @@ class CronJobPodsTest {
     }
 
     private JobEvaluator evaluator() {
-        return new JobEvaluator(scene.server.log.latestView(), Permissions.ALL, Instant.now());
+        return TestJobs.evaluator(scene.server.log.latestView(), Permissions.ALL, Instant.now());
     }
 
     private List<String> checks() {

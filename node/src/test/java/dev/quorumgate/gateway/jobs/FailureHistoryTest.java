@@ -126,7 +126,7 @@ class FailureHistoryTest {
         }
         scene.expireGroups();
 
-        new RunPruner(server.log::latestView, server.log::append, () -> true).run(Instant.now());
+        new RunPruner(TestJobs.EVALUATORS, server.log::latestView, server.log::append, () -> true).run(Instant.now());
 
         assertThat(server.log.latestView().history().tombstones().byKey().size())
                 .isEqualTo(30);

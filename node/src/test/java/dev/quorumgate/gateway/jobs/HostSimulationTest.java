@@ -70,7 +70,7 @@ class HostSimulationTest {
             replica.advanceTime(Duration.ofHours(9));
             expireAllGroups();
             replica.restart();
-            Job job = new JobEvaluator(
+            Job job = TestJobs.evaluator(
                             replica.view(),
                             Permissions.ALL,
                             Instant.ofEpochSecond(0, replica.view().position().timeNanos()))
@@ -99,7 +99,7 @@ class HostSimulationTest {
         replica.restart();
 
         assertThat(replica.view().byName().get("done")).isNull();
-        assertThat(JobProblems.of(
+        assertThat(TestJobs.problems(
                                 replica.view(),
                                 Instant.ofEpochSecond(
                                         0, replica.view().position().timeNanos()))

@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.gateway.jobs.cache.JobCache;
 import dev.quorumgate.gateway.jobs.groups.GroupRuns;
 import dev.quorumgate.gateway.jobs.model.FailureCause;
@@ -184,7 +185,8 @@ class JobCacheTest {
         StateView filtered = replica.view().filterByPermission(restricted, Permission.SCRAPE);
         JobStatus status = evaluator().statusOf(JOB);
 
-        assertThat(new JobEvaluator(filtered, restricted, now(), cache, this)
+        assertThat(new JobEvaluators(cache, HeapBudgets.ofThisProcess())
+                        .forQuery(filtered, restricted, now())
                         .statusOf(JOB)
                         .alerts())
                 .isEmpty();
@@ -236,9 +238,9 @@ class JobCacheTest {
         replica.run(RandomFleet.ping(host(7), Command.Signal.FAIL, DAILY));
         List<JobAlert> alerts = new ArrayList<>();
 
-        new JobEvaluator(replica.view(), Permissions.ALL, now()).findJobWithChecks(JOB, 1, (position, key) -> {
+        TestJobs.evaluator(replica.view(), Permissions.ALL, now()).findJobWithChecks(JOB, 1, (position, key) -> {
             if (position == 0) {
-                alerts.addAll(CompletableFuture.supplyAsync(() -> JobProblems.of(replica.view(), now()))
+                alerts.addAll(CompletableFuture.supplyAsync(() -> TestJobs.problems(replica.view(), now()))
                         .orTimeout(1, TimeUnit.MINUTES)
                         .join()
                         .alerts());
@@ -302,6 +304,6 @@ class JobCacheTest {
     }
 
     private JobEvaluator evaluator(StateView view, Instant now, JobCache jobCache) {
-        return new JobEvaluator(view, Permissions.ALL, now, jobCache, this);
+        return new JobEvaluators(jobCache, HeapBudgets.ofThisProcess()).forQuery(view, Permissions.ALL, now);
     }
 }

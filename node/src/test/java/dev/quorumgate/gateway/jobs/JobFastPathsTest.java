@@ -55,7 +55,7 @@ class JobFastPathsTest {
                 }
             }
             JobEvaluator evaluator =
-                    new JobEvaluator(replica.view(), Permissions.ALL, now().plusSeconds(random.nextInt(9000)));
+                    TestJobs.evaluator(replica.view(), Permissions.ALL, now().plusSeconds(random.nextInt(9000)));
             evaluator.scanJobs(
                     /* onlyProblems= */ false, (job, state, lastRunNanos) -> {
                         seenStates.add(
@@ -109,7 +109,7 @@ class JobFastPathsTest {
         }
         List<Job.State> states = new ArrayList<>();
 
-        new JobEvaluator(replica.view(), Permissions.ALL, now())
+        TestJobs.evaluator(replica.view(), Permissions.ALL, now())
                 .scanJobs(/* onlyProblems= */ false, (job, state, last) -> states.add(state));
 
         assertThat(states).containsExactly(Job.State.OK);
@@ -125,7 +125,7 @@ class JobFastPathsTest {
                     .toList());
         }
 
-        assertThat(JobProblems.of(replica.view(), now()).alerts())
+        assertThat(TestJobs.problems(replica.view(), now()).alerts())
                 .singleElement()
                 .asString()
                 .contains("task=t0");
@@ -155,7 +155,7 @@ class JobFastPathsTest {
                 .mapToObj(i -> TestPushes.put(TestPushes.key("a", label, "h" + i, otherLabel, "" + i)))
                 .toList());
         JobEvaluation evaluation =
-                new JobEvaluator(replica.view(), Permissions.ALL, now()).evaluate("a", /* hasDetails= */ true);
+                TestJobs.evaluator(replica.view(), Permissions.ALL, now()).evaluate("a", /* hasDetails= */ true);
         assertThat(new RecentChecks(evaluation).open(/* hasRunTable= */ true)).hasSizeLessThan(300);
         assertThat(job("a").checkCount()).isEqualTo(3000);
     }
@@ -187,7 +187,7 @@ class JobFastPathsTest {
                     .toList());
         }
 
-        assertThat(JobProblems.of(replica.view(), now()).alerts())
+        assertThat(TestJobs.problems(replica.view(), now()).alerts())
                 .singleElement()
                 .asString()
                 .contains("h299");
@@ -208,9 +208,13 @@ class JobFastPathsTest {
         for (int i = 0; i < 3; i++) {
             replica.run(new Command.Expire(replica.view().rules().clock().nowNanos(), Long.MAX_VALUE, keys));
         }
-        List<JobAlert> before = JobProblems.of(replica.view(), now()).alerts();
+        List<JobAlert> before = TestJobs.problems(replica.view(), now()).alerts();
 
-        new RunPruner(replica::view, command -> CompletableFuture.completedFuture(replica.run(command)), () -> true)
+        new RunPruner(
+                        TestJobs.EVALUATORS,
+                        replica::view,
+                        command -> CompletableFuture.completedFuture(replica.run(command)),
+                        () -> true)
                 .run(now());
 
         assertThat(Stream.of("pods", "builds", "hosts")
@@ -220,7 +224,9 @@ class JobFastPathsTest {
                                 .tombstonesForJob(job)
                                 .size()))
                 .containsExactly(22, 60, 30);
-        assertThat(JobProblems.of(replica.view(), now()).alerts()).isNotEmpty().isEqualTo(before);
+        assertThat(TestJobs.problems(replica.view(), now()).alerts())
+                .isNotEmpty()
+                .isEqualTo(before);
         assertThat(job("pods").expectation().map(Job.Expectation::origin)).contains(Job.Origin.PING);
     }
 
@@ -248,7 +254,7 @@ class JobFastPathsTest {
     }
 
     private Job job(String name) {
-        return new JobEvaluator(replica.view(), Permissions.ALL, now())
+        return TestJobs.evaluator(replica.view(), Permissions.ALL, now())
                 .findJob(name)
                 .orElseThrow();
     }

@@ -21,7 +21,7 @@ class JobListTest {
                 .toList();
         StateView view = TestReplica.viewWith(pushes);
 
-        JobList jobs = JobList.of(new JobEvaluator(view, Permissions.ALL, Instant.EPOCH), any -> true);
+        JobList jobs = JobList.of(TestJobs.evaluator(view, Permissions.ALL, Instant.EPOCH), any -> true);
 
         assertThat(jobs.size()).isEqualTo(21_000);
         assertThat(jobs.page(9_999, 2)).extracting(Job::name).containsExactly("j109999", "j110000");

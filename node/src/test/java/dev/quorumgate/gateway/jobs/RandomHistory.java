@@ -90,7 +90,7 @@ final class RandomHistory {
                 }
             }
             Instant morning = Instant.ofEpochSecond(0, TestReplica.START_NANOS).plus(Duration.ofDays(night));
-            observer.accept(new JobEvaluator(replica.view(), Permissions.ALL, morning.plus(Duration.ofHours(14))));
+            observer.accept(TestJobs.evaluator(replica.view(), Permissions.ALL, morning.plus(Duration.ofHours(14))));
             replica.advanceTime(Duration.ofDays(1));
         }
     }

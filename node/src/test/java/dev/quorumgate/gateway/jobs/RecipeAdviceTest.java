@@ -90,7 +90,8 @@ class RecipeAdviceTest {
         assertThat(advice()).hasSize(1);
         Job.Advice advice = advice().get(0);
         assertThat(advice.parameter().isEmpty()).isEqualTo(query.isEmpty());
-        assertThat(JobProblems.of(scene.server.log.latestView(), Instant.now()).alerts())
+        assertThat(TestJobs.problems(scene.server.log.latestView(), Instant.now())
+                        .alerts())
                 .extracting(JobAlert::changingLabels)
                 .filteredOn(names -> !names.isEmpty())
                 .allMatch(names -> advice.rule().contains(names.toString()));
@@ -186,7 +187,7 @@ class RecipeAdviceTest {
     }
 
     private Job job() {
-        return new JobEvaluator(scene.server.log.latestView(), Permissions.ALL, Instant.now())
+        return TestJobs.evaluator(scene.server.log.latestView(), Permissions.ALL, Instant.now())
                 .findJob("a")
                 .orElseThrow();
     }

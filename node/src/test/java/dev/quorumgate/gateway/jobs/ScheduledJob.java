@@ -253,7 +253,7 @@ final class ScheduledJob {
                         || run < 10
                         || run % 20 == 0
                         || (pausedUntil > 0 && time > pausedUntil - interval && truth == Truth.QUIET)) {
-                    at(time, () -> observer.accept(new JobEvaluator(replica.view(), Permissions.ALL, now()), truth));
+                    at(time, () -> observer.accept(TestJobs.evaluator(replica.view(), Permissions.ALL, now()), truth));
                 }
             }
         }
@@ -288,8 +288,8 @@ final class ScheduledJob {
         }
         Duration length = Duration.ofSeconds(until - from).plusDays(pausing == Pausing.JOB_AND_RESUME ? 100 : 0);
         at(from, () -> {
-            List<Command.PausedCheck> checks = new JobEvaluator(replica.view(), Permissions.ALL, now())
-                    .findGroupsByCheck(JOB).keySet().stream()
+            List<Command.PausedCheck> checks =
+                    TestJobs.evaluator(replica.view(), Permissions.ALL, now()).findGroupsByCheck(JOB).keySet().stream()
                             .filter(key -> pausing == Pausing.CHECK
                                     && !"short".equals(key.asMap().get("task"))
                                     && (neighbor == Neighbor.NONE
@@ -386,7 +386,11 @@ final class ScheduledJob {
             replica.run(new Command.Expire(replica.view().rules().clock().nowNanos(), Long.MAX_VALUE, List.of(key)));
         }
         if (run % 20 == 0) {
-            new RunPruner(replica::view, command -> CompletableFuture.completedFuture(replica.run(command)), () -> true)
+            new RunPruner(
+                            TestJobs.EVALUATORS,
+                            replica::view,
+                            command -> CompletableFuture.completedFuture(replica.run(command)),
+                            () -> true)
                     .run(now());
         }
     }

@@ -23,7 +23,7 @@ class UpgradedFailuresTest {
     private List<JobAlert> alerts() {
         replica.applyEntry(List.of());
         replica.restart();
-        return JobProblems.of(
+        return TestJobs.problems(
                         replica.view(),
                         Instant.ofEpochSecond(0, replica.view().position().timeNanos()))
                 .alerts();

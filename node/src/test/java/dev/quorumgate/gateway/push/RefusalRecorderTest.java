@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.log.NotAppendedException;
 import dev.quorumgate.common.text.Reason;
-import dev.quorumgate.gateway.jobs.JobProblems;
+import dev.quorumgate.gateway.jobs.TestJobs;
 import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -48,7 +48,7 @@ class RefusalRecorderTest {
         server.put("/metrics/job/old", "m 1,5\n");
         server.put("/metrics/job/new", "m one\n");
 
-        assertThat(JobProblems.of(TestStateViews.rebuild(server.log.latestView()), Instant.now())
+        assertThat(TestJobs.problems(TestStateViews.rebuild(server.log.latestView()), Instant.now())
                         .failing())
                 .extracting(failure -> failure.key().job())
                 .containsExactly("new", "old");

@@ -2,8 +2,9 @@ package dev.quorumgate.gateway.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.quorumgate.cluster.leader.Expirer;
 import dev.quorumgate.cluster.log.StoreFullException;
-import dev.quorumgate.gateway.jobs.JobProblems;
+import dev.quorumgate.gateway.jobs.TestJobs;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.CommandExecutor;
 import dev.quorumgate.state.apply.StateTransition;
@@ -117,16 +118,16 @@ class ExpiryTest {
         push(BACKUP);
         Optional<GroupFamily> pushTime = view.family(BACKUP, "push_time_seconds");
 
-        assertThat(JobProblems.of(view, wallClock).overdue()).isEmpty();
+        assertThat(TestJobs.problems(view, wallClock).overdue()).isEmpty();
         runExpirerFor(Duration.ofHours(73));
         assertThat(view.family(BACKUP, "m")).isEmpty();
         assertThat(view.family(BACKUP, "push_time_seconds")).isEqualTo(pushTime);
-        assertThat(JobProblems.of(view, wallClock).overdue())
+        assertThat(TestJobs.problems(view, wallClock).overdue())
                 .singleElement()
                 .satisfies(job -> assertThat(job.getValue()).isBetween(Duration.ofHours(47), Duration.ofHours(72)));
         runExpirerFor(Duration.ofDays(30));
         assertThat(view.byKey().size()).isZero();
-        assertThat(JobProblems.of(view, wallClock).overdue())
+        assertThat(TestJobs.problems(view, wallClock).overdue())
                 .as("its schedule still expects it")
                 .hasSize(1);
         apply(TestRules.set("rules: []"));
@@ -147,7 +148,7 @@ class ExpiryTest {
 
         assertThat(Objects.requireNonNull(view.byKey().get(BACKUP)).pushTimeNanos())
                 .isEqualTo(pushTimeNanos);
-        assertThat(JobProblems.of(view, wallClock).overdue()).hasSize(1);
+        assertThat(TestJobs.problems(view, wallClock).overdue()).hasSize(1);
     }
 
     @Test

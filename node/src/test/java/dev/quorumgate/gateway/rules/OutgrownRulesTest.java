@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.SampleReport;
+import dev.quorumgate.gateway.jobs.TestJobs;
 import dev.quorumgate.gateway.query.SearchQuery;
 import dev.quorumgate.http.pages.view.PageData;
 import dev.quorumgate.http.pages.view.RulesPage;
@@ -74,7 +75,8 @@ class OutgrownRulesTest {
         ClusterView members = ClusterView.of(SampleReport.MEMBERS, Stream.empty());
 
         assertThat(RulesPage.of(
-                                PageData.of(replica.view(), members, Permissions.ALL, Instant.now()),
+                                PageData.of(
+                                        TestJobs.evaluator(replica.view(), Permissions.ALL, Instant.now()), members),
                                 "",
                                 0,
                                 0,

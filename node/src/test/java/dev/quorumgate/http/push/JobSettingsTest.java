@@ -3,9 +3,9 @@ package dev.quorumgate.http.push;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.common.text.Reason;
-import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.JobProblems;
+import dev.quorumgate.gateway.jobs.TestJobs;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.rules.InvalidRulesException;
 import dev.quorumgate.gateway.rules.JobSettingsParser;
@@ -260,7 +260,8 @@ class JobSettingsTest {
         }
         ping("2H", "a/pod/long/start?run_labels=pod");
 
-        assertThat(new JobEvaluator(server.log.latestView(), Permissions.ALL, Instant.now()).findFailingGroupKeys())
+        assertThat(TestJobs.evaluator(server.log.latestView(), Permissions.ALL, Instant.now())
+                        .findFailingGroupKeys())
                 .isEmpty();
     }
 
@@ -275,9 +276,9 @@ class JobSettingsTest {
         ping("2H", "a/task/long/pod/p2/start?run_labels=pod");
 
         StateView view = server.log.latestView();
-        assertThat(new JobEvaluator(view, Permissions.ALL, Instant.now()).findFailingGroupKeys())
+        assertThat(TestJobs.evaluator(view, Permissions.ALL, Instant.now()).findFailingGroupKeys())
                 .isEmpty();
-        assertThat(new JobEvaluator(view, Permissions.ALL, Instant.now().plus(Duration.ofHours(5)))
+        assertThat(TestJobs.evaluator(view, Permissions.ALL, Instant.now().plus(Duration.ofHours(5)))
                         .findFailingGroupKeys())
                 .hasSize(1);
     }
@@ -304,10 +305,10 @@ class JobSettingsTest {
                         "host:1"))
                 .toList());
 
-        assertThat(JobList.of(new JobEvaluator(replica.view(), Permissions.ALL, Instant.now()), any -> true)
+        assertThat(JobList.of(TestJobs.evaluator(replica.view(), Permissions.ALL, Instant.now()), any -> true)
                         .count(Job.State.OVERDUE))
                 .isEqualTo(21_000);
-        assertThat(JobProblems.of(replica.view(), Instant.now()).alerts()).hasSize(JobProblems.ALERTS_MAX);
+        assertThat(TestJobs.problems(replica.view(), Instant.now()).alerts()).hasSize(JobProblems.ALERTS_MAX);
     }
 
     @Test

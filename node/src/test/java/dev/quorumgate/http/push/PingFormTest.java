@@ -2,7 +2,7 @@ package dev.quorumgate.http.push;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.TestJobs;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.http.JobFixture;
 import dev.quorumgate.http.TestServer;
@@ -53,7 +53,7 @@ class PingFormTest {
         assertThat(ping("1M", url, body.translateEscapes())).isEqualTo("OK");
 
         assertThat(scene.jobStates()).containsExactly("a failing, exit_code: " + reason);
-        assertThat(new JobEvaluator(scene.server.log.latestView(), Permissions.ALL, Instant.now())
+        assertThat(TestJobs.evaluator(scene.server.log.latestView(), Permissions.ALL, Instant.now())
                         .findJob("a")
                         .flatMap(Job::failure)
                         .orElseThrow()

@@ -16,7 +16,7 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.Seeds;
-import dev.quorumgate.gateway.jobs.JobProblems;
+import dev.quorumgate.gateway.jobs.TestJobs;
 import dev.quorumgate.gateway.push.ExportReplica;
 import dev.quorumgate.gateway.push.ExportResult;
 import dev.quorumgate.metrics.model.GroupingKey;
@@ -213,7 +213,8 @@ class ExportsModelTest {
                                 .mapToObj(i -> point(1, "i=" + i))
                                 .toArray(NumberDataPoint.Builder[]::new))));
 
-        assertThat(JobProblems.of(node.latestView(), Instant.EPOCH).failing()).hasSize(1);
+        assertThat(TestJobs.problems(node.latestView(), Instant.EPOCH).failing())
+                .hasSize(1);
     }
 
     @Test

@@ -2,9 +2,8 @@ package dev.quorumgate.state.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
-import dev.quorumgate.gateway.jobs.JobProblems;
+import dev.quorumgate.gateway.jobs.TestJobs;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.state.command.Batch;
@@ -35,7 +34,7 @@ class RunsModelTest {
             List<Job> jobs = evaluateJobs(running, now);
             assertThat(TestStateViews.dump(restarted)).isEqualTo(TestStateViews.dump(running));
             assertThat(evaluateJobs(restarted, now)).hasToString(jobs.toString());
-            assertThat(JobProblems.of(running, now).failing())
+            assertThat(TestJobs.problems(running, now).failing())
                     .containsExactlyInAnyOrderElementsOf(
                             jobs.stream().flatMap(job -> job.failure().stream()).toList());
         }
@@ -59,7 +58,7 @@ class RunsModelTest {
     }
 
     private static List<Job> evaluateJobs(StateView view, Instant now) {
-        return JobList.of(new JobEvaluator(view, Permissions.ALL.withoutDetails(), now), name -> true)
+        return JobList.of(TestJobs.evaluator(view, Permissions.ALL.withoutDetails(), now), name -> true)
                 .page(0, 10);
     }
 }

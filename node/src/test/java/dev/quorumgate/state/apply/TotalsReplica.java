@@ -1,7 +1,7 @@
 package dev.quorumgate.state.apply;
 
-import dev.quorumgate.gateway.rules.EmptyLabelMerger;
-import dev.quorumgate.gateway.rules.Expirer;
+import dev.quorumgate.cluster.leader.EmptyLabelMerger;
+import dev.quorumgate.cluster.leader.Expirer;
 import dev.quorumgate.gateway.scrape.GroupTextWriter;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.metrics.model.Label;

@@ -3,8 +3,8 @@ package dev.quorumgate.state.exports;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.request;
 import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
 
-import dev.quorumgate.gateway.jobs.JobEvaluator;
 import dev.quorumgate.gateway.jobs.JobList;
+import dev.quorumgate.gateway.jobs.TestJobs;
 import dev.quorumgate.gateway.jobs.model.Job;
 import dev.quorumgate.gateway.push.ExportReplica;
 import dev.quorumgate.metrics.model.Warning;
@@ -106,7 +106,7 @@ final class ExportingJob {
 
     Job evaluateJob() {
         Instant now = Instant.ofEpochSecond(0, advanceClock(0));
-        return JobList.of(new JobEvaluator(node.latestView(), Permissions.ALL, now), "etl"::equals)
+        return JobList.of(TestJobs.evaluator(node.latestView(), Permissions.ALL, now), "etl"::equals)
                 .page(0, 1)
                 .get(0);
     }

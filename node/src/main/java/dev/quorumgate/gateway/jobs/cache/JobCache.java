@@ -2,7 +2,6 @@ package dev.quorumgate.gateway.jobs.cache;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
-import dev.quorumgate.cluster.model.HeapBudgets;
 import dev.quorumgate.state.select.GroupSelector;
 import java.time.Duration;
 import java.util.List;
@@ -22,10 +21,6 @@ public final class JobCache {
     private static final Duration UNUSED_MAX = Duration.ofMinutes(10);
 
     private static final int ENTRY_BYTES = 200;
-
-    /** The cache of this process, whose heap it uses. */
-    public static final JobCache SHARED =
-            new JobCache(HeapBudgets.ofThisProcess().budgetOf(HeapBudgets.Component.JOB_CACHE));
 
     /** A cache that keeps nothing, for results that no other request needs. */
     public static final JobCache NONE = new JobCache(0);

@@ -29,8 +29,7 @@ public record PageData(
         return new StandingRejections(refusedPushes, stateView);
     }
 
-    public static PageData of(StateView stateView, ClusterView members, Permissions permissions, Instant now) {
-        return new PageData(
-                stateView, members, members.refusedPushes(), new JobEvaluator(stateView, permissions, now), now);
+    public static PageData of(JobEvaluator evaluator, ClusterView members) {
+        return new PageData(evaluator.view(), members, members.refusedPushes(), evaluator, evaluator.now());
     }
 }

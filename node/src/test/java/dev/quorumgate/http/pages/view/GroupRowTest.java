@@ -3,6 +3,7 @@ package dev.quorumgate.http.pages.view;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.gateway.jobs.JobEvaluator;
+import dev.quorumgate.gateway.jobs.TestJobs;
 import dev.quorumgate.metrics.format.NameRules;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestPushes;
@@ -29,7 +30,7 @@ class GroupRowTest {
                 s_sum 6
                 s_count 3
                 """)));
-        JobEvaluator evaluator = new JobEvaluator(view, Permissions.ALL, Instant.EPOCH);
+        JobEvaluator evaluator = TestJobs.evaluator(view, Permissions.ALL, Instant.EPOCH);
 
         GroupRow row = GroupRow.of(view, Objects.requireNonNull(view.byKey().get(key)), evaluator, 2, NameRules.LEGACY);
 

@@ -1,17 +1,13 @@
-package dev.quorumgate.app.wiring;
+package dev.quorumgate.gateway.rules;
 
 import com.google.common.base.Throwables;
-import dev.quorumgate.admin.service.AdminEndpoint;
-import dev.quorumgate.admin.service.OmissionException;
 import dev.quorumgate.cluster.log.StateReader;
 import dev.quorumgate.cluster.model.Alarm;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.gateway.audit.Actor;
 import dev.quorumgate.gateway.audit.AuditLog;
-import dev.quorumgate.gateway.rules.RulesError;
-import dev.quorumgate.gateway.rules.RulesFile;
-import dev.quorumgate.gateway.rules.RulesTooLargeException;
+import dev.quorumgate.state.rules.Rules;
 import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.storage.directory.NodeId;
 import java.time.Duration;
@@ -74,8 +70,15 @@ public final class RulesFileSync {
      *
      * @param reports collects new status reports. Cached ones could revert an update
      */
-    public record Cluster(
-            StateReader reader, Supplier<CompletableFuture<ClusterView>> reports, AdminEndpoint.RulesApplier applier) {}
+    public record Cluster(StateReader reader, Supplier<CompletableFuture<ClusterView>> reports, Applier applier) {}
+
+    /**
+     * Applies a rules document like {@code rules apply --if-version}, but also if it locks clients out. Returns its
+     * warnings.
+     */
+    public interface Applier {
+        List<String> apply(Rules rules, long version, Actor actor) throws Exception;
+    }
 
     public RulesFileSync(RulesFile file, NodeId self, LongSupplier nanoTime) {
         this.file = file;

@@ -1,7 +1,5 @@
-package dev.quorumgate.admin.service;
+package dev.quorumgate.gateway.rules;
 
-import dev.quorumgate.gateway.rules.Omission;
-import dev.quorumgate.gateway.rules.RulesError;
 import java.util.List;
 import java.util.stream.Collectors;
 

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.rules;
+package dev.quorumgate.cluster.leader;
 
 import dev.quorumgate.state.command.SeriesChangeBuilder;
 import dev.quorumgate.state.runs.PingGauges;
@@ -10,10 +10,10 @@ import dev.quorumgate.state.view.GroupFamily;
 import java.util.function.LongPredicate;
 
 /** Finds the series that {@code expire_series_after} removes. */
-final class ExpiredSeriesFinder {
+public final class ExpiredSeriesFinder {
     private ExpiredSeriesFinder() {}
 
-    static SeriesChangeBuilder find(Group group, ActiveRules rules) {
+    public static SeriesChangeBuilder find(Group group, ActiveRules rules) {
         SeriesChangeBuilder expired = new SeriesChangeBuilder(group.key());
         rules.document().seriesExpiryOf(group.key(), SelectorMatcher.DIRECT).ifPresent(ttl -> {
             for (GroupFamily family : group.families().toList()) {

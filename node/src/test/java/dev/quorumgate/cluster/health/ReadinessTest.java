@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.telemetry;
+package dev.quorumgate.cluster.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.telemetry;
+package dev.quorumgate.cluster.health;
 
 import dev.quorumgate.cluster.model.StopPermission;
 import dev.quorumgate.proto.admin.NodeReport.StopState;

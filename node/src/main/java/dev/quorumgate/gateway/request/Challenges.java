@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.telemetry;
+package dev.quorumgate.gateway.request;
 
 import dev.quorumgate.cluster.model.RefusedPush;
 import java.time.Duration;
@@ -59,7 +59,7 @@ public final class Challenges {
     /** The latest time at which a login that is not in {@link #logins} may have happened. */
     private long forgottenNanos;
 
-    Challenges(LongSupplier nanoTime) {
+    public Challenges(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         this.forgottenNanos = nanoTime.getAsLong() - COUNT_AFTER.toNanos();
     }
@@ -78,7 +78,7 @@ public final class Challenges {
             // Drop the newest, or else no challenge of a flood would become old enough to count.
             List<Open> newestFirst = new ArrayList<>(open.values());
             Collections.reverse(newestFirst);
-            open.remove(RefusalLog.findFirstOfBusiestHost(newestFirst, Open::push).fingerprint);
+            open.remove(RefusedPush.findFirstOfBusiestHost(newestFirst, Open::push).fingerprint);
         }
     }
 
@@ -154,7 +154,7 @@ public final class Challenges {
     }
 
     /** Returns the pushes whose retry is late, but may still arrive. */
-    synchronized List<RefusedPush> listedPushes() {
+    public synchronized List<RefusedPush> listedPushes() {
         return open.values().stream().filter(Open::isListed).map(Open::push).toList();
     }
 }

@@ -1,4 +1,4 @@
-package dev.quorumgate.gateway.rules;
+package dev.quorumgate.cluster.leader;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Command;

@@ -1,15 +1,12 @@
-package dev.quorumgate.app.wiring;
+package dev.quorumgate.gateway.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.quorumgate.admin.service.OmissionException;
 import dev.quorumgate.cluster.model.ClusterView;
 import dev.quorumgate.cluster.model.Member;
 import dev.quorumgate.cluster.model.NodeReport;
 import dev.quorumgate.cluster.model.SampleReport;
 import dev.quorumgate.gateway.push.ExportReplica;
-import dev.quorumgate.gateway.rules.Omission;
-import dev.quorumgate.gateway.rules.RulesFile;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Command;
 import java.io.IOException;

@@ -1,9 +1,10 @@
-package dev.quorumgate.gateway.telemetry;
+package dev.quorumgate.gateway.request;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.cluster.model.RefusedPush;
 import dev.quorumgate.common.text.Reason;
+import dev.quorumgate.gateway.telemetry.RefusalLog;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
