@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Compares 20 rules with the largest document, on a node with the heap and the profile of a 512 MiB container. Both nodes
- * store the same jobs.
+ * Compares 20 rules with the largest document, on a node with the heap and the profile of a 512 MiB container. Both
+ * nodes store the same jobs.
  */
 record RulesBench(BenchPlan plan) {
     private static final int TEAMS = 100;

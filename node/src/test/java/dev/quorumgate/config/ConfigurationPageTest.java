@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /**
- * Checks that the flag table in {@code docs/reference/configuration.md} matches the declared flags. After changing a flag, run
- * this test and copy the generated {@code node/target/configuration.md} to {@code docs/reference}.
+ * Checks that the flag table in {@code docs/reference/configuration.md} matches the declared flags. After changing a
+ * flag, run this test and copy the generated {@code node/target/configuration.md} to {@code docs/reference}.
  */
 class ConfigurationPageTest {
     private static final Path PAGE = Path.of("../docs/reference/configuration.md");

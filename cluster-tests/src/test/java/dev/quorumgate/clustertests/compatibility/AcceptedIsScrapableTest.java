@@ -35,7 +35,8 @@ import org.junit.jupiter.api.Test;
  * Goal: whatever a node accepts, a real Prometheus can scrape in all three formats.
  *
  * <p>Method: each round sends a few unusual pushes to an empty node, and records its scrapes. Prometheus then scrapes
- * every recording as a target of its own. A single scrape of all pushes would always fall back from OpenMetrics to text.
+ * every recording as a target of its own. A single scrape of all pushes would always fall back from OpenMetrics to
+ * text.
  */
 @ClusterTest
 class AcceptedIsScrapableTest {

@@ -12,7 +12,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/** The faults of {@link FaultInjector} in which a new leader takes snapshots and purges its log just after its election. */
+/**
+ * The faults of {@link FaultInjector} in which a new leader takes snapshots and purges its log just after its election.
+ */
 final class SnapshotFaults {
     private static final int UNCOMMITTED_PUSHES = 3;
 

@@ -24,7 +24,9 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: the guide's crontab line reports to a secured cluster, and the reference's examples are one check with one run. */
+/**
+ * Goal: the guide's crontab line reports to a secured cluster, and the reference's examples are one check with one run.
+ */
 @ClusterTest
 @Tag("long")
 class WrappedJobsTest {

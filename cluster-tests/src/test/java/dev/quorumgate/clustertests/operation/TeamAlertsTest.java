@@ -314,7 +314,9 @@ class TeamAlertsTest {
         }
     }
 
-    /** Returns a file with 500 jobs that are not due yet. The first is critical, and two more of one team are overdue. */
+    /**
+     * Returns a file with 500 jobs that are not due yet. The first is critical, and two more of one team are overdue.
+     */
     private static String declareJobs(String team) {
         StringBuilder text = new StringBuilder("rules:\n");
         for (int i = 0; i < 500; i++) {

@@ -38,8 +38,8 @@ import picocli.CommandLine;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CliStreamsTest {
     /**
-     * Every command, in an order in which it has something to print. Those that need a second member, a stopped node or a pod
-     * print their help, and {@code rules edit} needs an editor.
+     * Every command, in an order in which it has something to print. Those that need a second member, a stopped node or
+     * a pod print their help, and {@code rules edit} needs an editor.
      */
     private static final List<String> COMMANDS = """
             push DIR/metrics --job=a

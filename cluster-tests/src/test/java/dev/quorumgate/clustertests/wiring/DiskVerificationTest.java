@@ -26,7 +26,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @ClusterTest
 class DiskVerificationTest {
-    /** After a push, the node verifies a new snapshot, which shares the damaged table. Otherwise it verifies the old. */
+    /**
+     * After a push, the node verifies a new snapshot, which shares the damaged table. Otherwise it verifies the old.
+     */
     @ParameterizedTest
     @CsvSource({".sst, true", "MANIFEST, false"})
     void singleNodeRepairsSnapshotBeforeReboot(String name, boolean isPushedLater, TestRun run) throws Exception {

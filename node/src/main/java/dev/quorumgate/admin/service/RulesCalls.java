@@ -58,8 +58,8 @@ import java.util.stream.Stream;
 /**
  * Handles the RPCs that read and replace the cluster's rules.
  *
- * <p>{@code ApplyRules} rejects a lockout only if the request sets {@code refuse_lockout}, which a client omits once the
- * operator has confirmed. It rejects an {@link Omission} unless the request confirms it, which a rules file cannot.
+ * <p>{@code ApplyRules} rejects a lockout only if the request sets {@code refuse_lockout}, which a client omits once
+ * the operator has confirmed. It rejects an {@link Omission} unless the request confirms it, which a rules file cannot.
  * A {@link Takeover} needs the same confirmation, but not from a rules file, whose review is {@code rules diff}.
  */
 final class RulesCalls {

@@ -13,8 +13,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Supplies {@link LocalCallers} with the reason why a node's loopback ports are closed to other users: whenever its HTTP
- * port is not open to everybody either. Thread-safe.
+ * Supplies {@link LocalCallers} with the reason why a node's loopback ports are closed to other users: whenever its
+ * HTTP port is not open to everybody either. Thread-safe.
  */
 public final class PortRestriction implements Supplier<Optional<Restriction>> {
     private static final String STARTING = "the node is starting, and does not know its access rules yet";

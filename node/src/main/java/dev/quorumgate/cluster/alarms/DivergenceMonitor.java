@@ -38,7 +38,9 @@ import org.slf4j.LoggerFactory;
 public final class DivergenceMonitor {
     private static final Logger logger = LoggerFactory.getLogger(DivergenceMonitor.class);
 
-    /** The time for a quorum to settle a difference. Under load, its reports take a few polls to share a later index. */
+    /**
+     * The time for a quorum to settle a difference. Under load, its reports take a few polls to share a later index.
+     */
     static final Duration DISPUTE_DELAY = Duration.ofSeconds(10);
 
     private final NodeId self;

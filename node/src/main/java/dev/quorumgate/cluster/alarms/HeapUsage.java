@@ -105,8 +105,8 @@ public final class HeapUsage implements HeapMonitor.HeapContents {
     }
 
     /**
-     * Returns the heap usage of the groups and the rules, followed by that of the other components. Measuring the groups
-     * iterates over all of them.
+     * Returns the heap usage of the groups and the rules, followed by that of the other components. Measuring the
+     * groups iterates over all of them.
      */
     public List<ComponentUsage> componentUsages() {
         List<ComponentUsage> usages = new ArrayList<>();

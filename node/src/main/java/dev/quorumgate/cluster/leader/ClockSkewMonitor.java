@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Compares the voters' clocks and the cluster time with the leader's {@link QuorumClock}, which timestamps all pushes. A
- * single thread updates the monitor, and any thread may read it.
+ * Compares the voters' clocks and the cluster time with the leader's {@link QuorumClock}, which timestamps all pushes.
+ * A single thread updates the monitor, and any thread may read it.
  */
 final class ClockSkewMonitor {
     /**

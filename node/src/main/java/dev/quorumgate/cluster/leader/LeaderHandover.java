@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers leadership if this node is drained or diverged, if it cannot repair its snapshot, or if another voter can reach a
- * member that this node cannot.
+ * Transfers leadership if this node is drained or diverged, if it cannot repair its snapshot, or if another voter can
+ * reach a member that this node cannot.
  *
  * <p>The successor is the first voter of the {@link SuccessorRanking} that replicates and is ready. A voter whose link
  * to the leader is down cannot serve scrapes, so leadership moves after 3 s.

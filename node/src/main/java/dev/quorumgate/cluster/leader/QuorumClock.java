@@ -52,8 +52,8 @@ public final class QuorumClock implements InstantSource {
     }
 
     /**
-     * Returns false while the time may be far behind: after a start or a suspend, until a quorum has reported its clocks.
-     * Gives up after a few seconds, because a late timestamp is better than a lost push.
+     * Returns false while the time may be far behind: after a start or a suspend, until a quorum has reported its
+     * clocks. Gives up after a few seconds, because a late timestamp is better than a lost push.
      */
     public synchronized boolean isSettled() {
         Reading reading = read();

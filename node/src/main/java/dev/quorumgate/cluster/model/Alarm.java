@@ -58,7 +58,10 @@ public record Alarm(Kind kind, String member, Instant since, String detail) {
                         message.getDetail()));
     }
 
-    /** Returns whether the node works as before, and only needs a restart. Such an alarm must not stop a rolling restart. */
+    /**
+     * Returns whether the node works as before, and only needs a restart. Such an alarm must not stop a rolling
+     * restart.
+     */
     public boolean asksOnlyForRestart() {
         return kind == Kind.BAD_CONFIG && detail.endsWith(RESTART_REMEDY);
     }

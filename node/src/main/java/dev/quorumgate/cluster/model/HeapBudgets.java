@@ -102,8 +102,8 @@ public record HeapBudgets(long heapBytes) {
     }
 
     /**
-     * The heap that a member can spare for rules. Rules get only as much as lets them be changed again, and share the heap
-     * with the groups. The budget limits changes only: stored rules always load.
+     * The heap that a member can spare for rules. Rules get only as much as lets them be changed again, and share the
+     * heap with the groups. The budget limits changes only: stored rules always load.
      *
      * @param dataBytes the heap usage of the groups and the replicated tables
      */

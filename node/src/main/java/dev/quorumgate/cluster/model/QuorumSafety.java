@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
  * @param healthy the number of voters that respond, are caught up and have free disk space
  * @param diskFull the number of voters that would be healthy if they had free disk space
  * @param diverged the number of voters that replicate, but whose data differs from a quorum's
- * @param tolerance how many more voters can fail without a loss of quorum, as {@link Connectivity} defines it; negative if the quorum is already lost
+ * @param tolerance how many more voters can fail without a loss of quorum, as {@link Connectivity} defines it; negative
+ *     if the quorum is already lost
  */
 public record QuorumSafety(int voters, int quorumSize, int healthy, int diskFull, int diverged, int tolerance) {
     static QuorumSafety of(

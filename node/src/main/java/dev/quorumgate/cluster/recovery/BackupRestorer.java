@@ -305,8 +305,8 @@ public final class BackupRestorer {
     }
 
     /**
-     * Returns the state with the other rules. The change goes through the state machine, so that the state hash stays correct.
-     * A rule change in progress is completed first, because new rules are not accepted until then.
+     * Returns the state with the other rules. The change goes through the state machine, so that the state hash stays
+     * correct. A rule change in progress is completed first, because new rules are not accepted until then.
      */
     private StateView replaceRules(StateView stored) {
         StateView view = stored;

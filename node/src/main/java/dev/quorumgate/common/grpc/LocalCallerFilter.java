@@ -13,8 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Applies {@link LocalCallers} to the admin port. Health checks are exempt, or the CLI would skip this node as not ready,
- * and might run the command on another cluster.
+ * Applies {@link LocalCallers} to the admin port. Health checks are exempt, or the CLI would skip this node as not
+ * ready, and might run the command on another cluster.
  */
 final class LocalCallerFilter extends ServerTransportFilter implements ServerInterceptor {
     private static final Attributes.Key<LocalCallers.Connection> CONNECTION = Attributes.Key.create("local-caller");

@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
  * Why something was rejected, as a sequence of parts that each know who may read them. The wording of a template is
  * public, and the strings that fill it are private, so rewording a reason cannot reveal anything.
  *
- * <p>The parts are kept in one string, which is as cheap to store and compare as plain text. A string without the marker
- * is an <em>untyped</em> reason, as log formats before 14 store it. Nothing is known about it, so all of it is private.
+ * <p>The parts are kept in one string, which is as cheap to store and compare as plain text. A string without the
+ * marker is an <em>untyped</em> reason, as log formats before 14 store it. Nothing is known about it, so all of it is
+ * private.
  *
  * @param stored the form in the store, which must keep opening
  */

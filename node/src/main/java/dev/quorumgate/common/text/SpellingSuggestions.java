@@ -23,7 +23,9 @@ public final class SpellingSuggestions {
                 .filter(word -> editDistance(word, input) <= Math.max(word.length(), input.length()) / 2);
     }
 
-    /** Returns whether at most {@code editsMax} replaced, inserted or deleted characters turn the input into the word. */
+    /**
+     * Returns whether at most {@code editsMax} replaced, inserted or deleted characters turn the input into the word.
+     */
     public static boolean isNear(String input, String word, int editsMax) {
         return Math.abs(input.length() - word.length()) <= editsMax && editDistance(word, input) <= editsMax;
     }

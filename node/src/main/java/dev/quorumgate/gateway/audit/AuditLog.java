@@ -5,8 +5,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Writes one audit log line per action, on the node that executes the action. {@code docs/reference/security.md} lists the
- * fields.
+ * Writes one audit log line per action, on the node that executes the action. {@code docs/reference/security.md} lists
+ * the fields.
  */
 public final class AuditLog {
     static final String STARTED = "begun";

@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes Kubernetes pod names and numeric build labels in grouping keys, for automatic grouping. Replacing them with
- * the wildcard {@code *} yields the check key, which identifies the check that a group belongs to.
+ * Recognizes Kubernetes pod names and numeric build labels in grouping keys, for automatic grouping. Replacing them
+ * with the wildcard {@code *} yields the check key, which identifies the check that a group belongs to.
  *
  * <p>Add no pattern: a value that only looks generated lets one group's success clear another's failure, and
  * {@code run_labels} gives exact control. The state machine must not use the patterns, because they differ between
@@ -26,7 +26,9 @@ public final class KeyPatterns {
     /** Matches a CronJob pod name. The random suffix is optional, because an indexed pod's host name has none. */
     private static final Pattern CRON_JOB_POD = Pattern.compile("(.+)-([2-9]\\d{7})(?=-)(-\\d{1,4})?(-[a-z0-9]{5})?");
 
-    /** The length at which Kubernetes cuts a pod's name before its random suffix, whose dash and some digits then go. */
+    /**
+     * The length at which Kubernetes cuts a pod's name before its random suffix, whose dash and some digits then go.
+     */
     private static final int CUT_LENGTH = 63;
 
     private static final Pattern CUT_CRON_JOB_POD =
@@ -57,7 +59,9 @@ public final class KeyPatterns {
     private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
 
     private static final Set<String> NODE_LABELS = Set.of("node", "node_name", "k8s_node_name");
-    /** Every pod name that is not cut ends in a dash and at most five characters, which spares most values the patterns. */
+    /**
+     * Every pod name that is not cut ends in a dash and at most five characters, which spares most values the patterns.
+     */
     private static final int SUFFIX_LENGTH_MAX = 6;
 
     private static final int LENGTH_MIN = 12;

@@ -37,8 +37,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Deletes and restores groups and series, and retires and pauses jobs, for every protocol. Each operation checks permissions and
- * the {@link DeletionGuards}, resolves what the request selects, and submits a command to the {@link CommandAppender}.
+ * Deletes and restores groups and series, and retires and pauses jobs, for every protocol. Each operation checks
+ * permissions and the {@link DeletionGuards}, resolves what the request selects, and submits a command to the
+ * {@link CommandAppender}.
  *
  * <p>The caller supplies a current state view, so that each port applies its own read limits. Returned futures do not
  * retain the view. A request is rejected with a {@link RequestException}, which is either thrown or fails the future.

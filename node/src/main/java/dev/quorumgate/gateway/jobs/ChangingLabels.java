@@ -70,8 +70,8 @@ final class ChangingLabels {
     }
 
     /**
-     * Returns the labels that vary among checks that ran only once. If each run has several checks, a label whose values
-     * return in later runs names its hosts, and must stay.
+     * Returns the labels that vary among checks that ran only once. If each run has several checks, a label whose
+     * values return in later runs names its hosts, and must stay.
      */
     private List<String> findAmong(List<CheckSummary> all, CheckRuns example) {
         List<CheckSummary> checks = JobEvaluation.first(COUNTED_MAX, all.stream(), CheckSummary.LATEST_RUN);

@@ -55,7 +55,10 @@ record CheckHistory(CheckRuns check) {
         return new RunResult(RunResult.Source.PING, key, run.startNanos(), run.timeNanos(), run.host(), cause, true);
     }
 
-    /** Returns the median duration of the latest successful runs. Exports end before their process, so pings take precedence. */
+    /**
+     * Returns the median duration of the latest successful runs. Exports end before their process, so pings take
+     * precedence.
+     */
     Optional<Duration> findUsualDuration() {
         return findMedianDuration(RunResult.Source.PING).or(() -> findMedianDuration(RunResult.Source.PROCESS));
     }

@@ -15,8 +15,8 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * What a job's state and alerts depend on, of one check. It references no group, and stays valid until the check's groups
- * change or its next deadline passes. Times are Unix nanoseconds.
+ * What a job's state and alerts depend on, of one check. It references no group, and stays valid until the check's
+ * groups change or its next deadline passes. Times are Unix nanoseconds.
  *
  * @param fingerprint identifies the data that was evaluated, or 0 if the summary must not be reused
  * @param usesLearnedInterval true if the check exists, and has no declared schedule

@@ -27,7 +27,9 @@ record ExpectedRun(
         long sinceSeconds,
         boolean isExplainedByFailure) {
 
-    /** Returns the next run of a check with a schedule from a rule or ping, or empty if there is no time to count from. */
+    /**
+     * Returns the next run of a check with a schedule from a rule or ping, or empty if there is no time to count from.
+     */
     static Optional<ExpectedRun> findDeclared(CheckRuns check) {
         JobPolicy policy = check.policy();
         if (policy.schedule().isEmpty() || !check.check().exists()) {

@@ -10,7 +10,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Shows users where automatic grouping has merged a job's groups, and where its {@code run_labels} may be incomplete. */
+/**
+ * Shows users where automatic grouping has merged a job's groups, and where its {@code run_labels} may be incomplete.
+ */
 public final class GroupingHints {
     private static final int NAME_LENGTH_MAX = 300;
     private static final int JOBS_MAX = 20;

@@ -56,7 +56,9 @@ public record JobAlert(
         return rank >= AlertProblems.MAX;
     }
 
-    /** Returns the alert as of a time. Flapping has no start, and only gets one here, so that its alert can be cached. */
+    /**
+     * Returns the alert as of a time. Flapping has no start, and only gets one here, so that its alert can be cached.
+     */
     JobAlert at(Instant now) {
         return cause.equals(FLAKY)
                 ? new JobAlert(id, labels, cause, reason, now, changingLabels, rank, lastGroup, lastRunNanos)

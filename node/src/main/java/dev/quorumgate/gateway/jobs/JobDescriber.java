@@ -163,7 +163,10 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, JobReader
                         pause.note()));
     }
 
-    /** Returns whether the job's push history may be used. The runs of groups that the client may not see would look successful. */
+    /**
+     * Returns whether the job's push history may be used. The runs of groups that the client may not see would look
+     * successful.
+     */
     private boolean canSeeAllGroups() {
         return reader.canSeeAllGroupsOf(evaluation.snapshot().name());
     }
@@ -296,7 +299,9 @@ record JobDescriber(JobEvaluation evaluation, List<GroupRuns> trashed, JobReader
                 : new JobDescriber(evaluation, own, reader).buildJobTimeline(List.of(check), next);
     }
 
-    /** Builds the run timeline of a single check. A check that ran once does not miss the runs of a learned interval. */
+    /**
+     * Builds the run timeline of a single check. A check that ran once does not miss the runs of a learned interval.
+     */
     private List<PastRun> buildCheckTimeline(CheckRuns check) {
         Optional<ExpectedRun> expected =
                 evaluation.expectedRunOf(check).filter(run -> !evaluation.isShared(run) || !check.hasRunOnce());

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The states (failing, overdue, new, ok or paused) of a job and its checks at a given instant. This is their only definition.
- * It reads only the summaries of the checks, so a job of any size is evaluated in the same way.
+ * The states (failing, overdue, new, ok or paused) of a job and its checks at a given instant. This is their only
+ * definition. It reads only the summaries of the checks, so a job of any size is evaluated in the same way.
  */
 final class JobEvaluation {
     private final JobChecks checks;

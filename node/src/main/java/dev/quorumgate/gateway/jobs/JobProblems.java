@@ -26,7 +26,8 @@ import java.util.stream.Collectors;
  *
  * @param overdue how long each job has been overdue
  * @param runCounters the run counters by job, with the most recently failed jobs first
- * @param overviews the states of the jobs with run counters, and of up to {@link #JOBS_MAX} others that are paused or have a problem
+ * @param overviews the states of the jobs with run counters, and of up to {@link #JOBS_MAX} others that are paused or
+ *     have a problem
  */
 public record JobProblems(
         List<Map.Entry<String, Duration>> overdue,

@@ -172,8 +172,8 @@ final class JobReader {
     }
 
     /**
-     * Reads a check as if its job had only the given group, including any push that was rejected before a ping or restore
-     * created the group.
+     * Reads a check as if its job had only the given group, including any push that was rejected before a ping or
+     * restore created the group.
      */
     CheckRuns readSingleGroup(Group group, Supplier<Duration> defaultLimit) {
         List<GroupRuns> groups =
@@ -311,7 +311,8 @@ final class JobReader {
     }
 
     /**
-     * Returns the values that a label has in the alerts about some of a job's groups, in which a rule overrides the grouping key. A job may have 100,000 groups, but they nearly always agree.
+     * Returns the values that a label has in the alerts about some of a job's groups, in which a rule overrides the
+     * grouping key. A job may have 100,000 groups, but they nearly always agree.
      */
     List<String> findAlertLabelValues(String job, String name, int groupsMax) {
         List<GroupingKey> keys = new ArrayList<>();

@@ -36,8 +36,8 @@ final class JobScanner {
     }
 
     /**
-     * The time, in Unix seconds, before which no group in a tree leaf is failing or overdue, unless its whole job misses
-     * the learned interval.
+     * The time, in Unix seconds, before which no group in a tree leaf is failing or overdue, unless its whole job
+     * misses the learned interval.
      */
     private record HealthyUntil(long rulesFingerprint, long seconds) {}
 
@@ -186,8 +186,8 @@ final class JobScanner {
     }
 
     /**
-     * Returns the jobs that have group tombstones, refused pushes, pauses or job-wide settings. A job maps to true if that data
-     * may make it exist even without stored groups.
+     * Returns the jobs that have group tombstones, refused pushes, pauses or job-wide settings. A job maps to true if
+     * that data may make it exist even without stored groups.
      */
     private Map<String, Boolean> findJobsNeedingFullRead() {
         Map<String, Boolean> jobs = new HashMap<>();

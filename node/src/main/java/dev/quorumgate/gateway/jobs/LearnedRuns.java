@@ -80,7 +80,9 @@ final class LearnedRuns {
                         .filter(run -> !checks.clock().isOverdue(run.due()));
     }
 
-    /** Returns the run that a silent check owes. A check that runs much less often than its job has its own interval. */
+    /**
+     * Returns the run that a silent check owes. A check that runs much less often than its job has its own interval.
+     */
     private static Optional<ExpectedRun> findOwnRun(CheckSummary check, JobSnapshot job) {
         Silence silence = check.trouble().silence().orElseThrow();
         return job.learnedSchedule()

@@ -13,8 +13,8 @@ import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
- * The one list of {@code run_labels} that would end all of a job's problems that changing labels explain. Its alerts, its
- * page and the CLI all give this list.
+ * The one list of {@code run_labels} that would end all of a job's problems that changing labels explain. Its alerts,
+ * its page and the CLI all give this list.
  *
  * @param problems the problems that the list would end
  */

@@ -331,8 +331,8 @@ final class RunTimeline {
 
     /**
      * Returns whether a burst without results was a success. Successful pushes are not recorded, but the results of a
-     * retired or evicted group are missing too. So either the job has not failed since, or a group that records only its
-     * failures was pushing at that time.
+     * retired or evicted group are missing too. So either the job has not failed since, or a group that records only
+     * its failures was pushing at that time.
      */
     private boolean isUnrecordedSuccess(Burst burst) {
         boolean isKnown = !checks.isEmpty()
@@ -419,7 +419,9 @@ final class RunTimeline {
         }
     }
 
-    /** Returns whether a run was due in a pause, or in the interval after it that has not elapsed or has no fixed start. */
+    /**
+     * Returns whether a run was due in a pause, or in the interval after it that has not elapsed or has no fixed start.
+     */
     private boolean isExcused(long dueTime, Job.Expectation expected) {
         long slack = expected.cron().isPresent() && expected.due().isOverdue(now)
                 ? 0

@@ -95,8 +95,8 @@ public final class Challenges {
     }
 
     /**
-     * Returns, for each fingerprint, the nanoseconds since this node may last have seen such a login. Unlike timestamps,
-     * ages need no synchronized clocks.
+     * Returns, for each fingerprint, the nanoseconds since this node may last have seen such a login. Unlike
+     * timestamps, ages need no synchronized clocks.
      */
     public List<Long> loginAges(List<Long> fingerprints) {
         synchronized (logins) {

@@ -24,8 +24,9 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * A protection of the stored rules that new rules would remove without saying so: the access section, a file, a scope, or
- * a setting without which the next push overwrites a stored total. A file that was written for another purpose looks the same.
+ * A protection of the stored rules that new rules would remove without saying so: the access section, a file, a scope,
+ * or a setting without which the next push overwrites a stored total. A file that was written for another purpose looks
+ * the same.
  *
  * @param file the file that had it, or an empty string
  * @param subject what the new rules lack

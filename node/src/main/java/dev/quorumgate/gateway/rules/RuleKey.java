@@ -21,7 +21,8 @@ import java.util.stream.Collectors;
 
 /**
  * The settings that a rule can define in the rules document. A group takes each setting from the first matching rule
- * that defines it, and so each of its alert labels. Limits are not listed here, because the limits of all matching rules apply.
+ * that defines it, and so each of its alert labels. Limits are not listed here, because the limits of all matching
+ * rules apply.
  */
 public enum RuleKey {
     EXPIRE_AFTER(Rule::expireAfter),
@@ -81,7 +82,10 @@ public enum RuleKey {
         return "label " + label.name();
     }
 
-    /** Formats a rule's limits and the {@linkplain #settingsIn settings} that pass the filter, as {@code key: value} lines. */
+    /**
+     * Formats a rule's limits and the {@linkplain #settingsIn settings} that pass the filter, as {@code key: value}
+     * lines.
+     */
     public static List<String> describe(Rule rule, Predicate<String> filter) {
         List<String> lines = new ArrayList<>();
         for (RuleKey key : values()) {

@@ -25,7 +25,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Makes the cluster use the rules file that a majority of its voters have. Files reach the members at different times,
  * so neither a starting node nor the leader may simply apply its own: old rules that return for one second can
- * overwrite totals or expire groups. A majority moves from the old text to the new only once, and needs no stored state.
+ * overwrite totals or expire groups. A majority moves from the old text to the new only once, and needs no stored
+ * state.
  *
  * <p>One thread calls {@link #run}, and any thread may call the other methods.
  */

@@ -36,7 +36,9 @@ public final class RulesParser {
     private static final int VALUES_MAX = 300_000;
     private static final int REPEATED_SIZE_MAX = 2 << 20;
 
-    /** Limits the patterns of all selectors and conditions to about 10 MB. See {@link LabelMatcher#estimatePatternSize}. */
+    /**
+     * Limits the patterns of all selectors and conditions to about 10 MB. See {@link LabelMatcher#estimatePatternSize}.
+     */
     private static final int PATTERNS_SIZE_MAX = 200_000;
 
     // These two bound the work of a push, which is matched against its group's candidates and its user's grants.
@@ -176,8 +178,8 @@ public final class RulesParser {
     }
 
     /**
-     * Two kinds of access entry affect all clients, which is more than a file with a scope may do. The first entry closes
-     * all groups, and the first that lets anonymous clients read ends the challenge for a password.
+     * Two kinds of access entry affect all clients, which is more than a file with a scope may do. The first entry
+     * closes all groups, and the first that lets anonymous clients read ends the challenge for a password.
      */
     private void checkScopedAccess(Scopes scopes) {
         requireUnrestrictedPrecedent(

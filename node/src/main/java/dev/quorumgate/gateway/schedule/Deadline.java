@@ -43,7 +43,8 @@ public final class Deadline {
     }
 
     /**
-     * Returns the run that is due, given that a pause excuses all runs up to its end. The schedule is lazy, because a learned one is slow to compute.
+     * Returns the run that is due, given that a pause excuses all runs up to its end. The schedule is lazy, because a
+     * learned one is slow to compute.
      */
     public static DueTime afterPause(DueTime scheduled, Supplier<Schedule> schedule, long pausedUntil) {
         if (scheduled.expected() >= pausedUntil) {

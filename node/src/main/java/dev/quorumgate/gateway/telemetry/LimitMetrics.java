@@ -18,7 +18,10 @@ final class LimitMetrics {
     private final Supplier<StateView> latestView;
     private final StoreLimits flagLimits;
 
-    /** A group or series limit and its usage. {@code rule}, {@code source} and {@code match} are empty if a flag sets the limit. */
+    /**
+     * A group or series limit and its usage. {@code rule}, {@code source} and {@code match} are empty if a flag sets
+     * the limit.
+     */
     private record Limit(String rule, String source, String match, String name, long used, long max) {}
 
     LimitMetrics(PrometheusRegistry registry, Supplier<StateView> latestView, StoreLimits flagLimits) {

@@ -50,7 +50,10 @@ final class MemberHealthMetrics {
                 .register(registry);
     }
 
-    /** Omits links to members that the leader cannot reach either. Their last reports say that they run for some seconds. */
+    /**
+     * Omits links to members that the leader cannot reach either. Their last reports say that they run for some
+     * seconds.
+     */
     private static Stream<BrokenLink> findBrokenLinks(ClusterView view) {
         return view.connectivity().brokenLinks().stream()
                 .filter(link -> view.leaderReport()

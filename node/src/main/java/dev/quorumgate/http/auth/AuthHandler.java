@@ -55,8 +55,8 @@ public final class AuthHandler implements Handler {
     }
 
     /**
-     * Authenticates a write request before it reaches Javalin, and returns whether it is admitted. {@link #handle} later
-     * applies the same decision.
+     * Authenticates a write request before it reaches Javalin, and returns whether it is admitted. {@link #handle}
+     * later applies the same decision.
      */
     public CompletableFuture<Boolean> authenticateBeforeRouting(Request request) {
         CompletableFuture<RequestAuthenticator.Decision> decision = authenticate(request, /* isWrite= */ true);
@@ -76,7 +76,9 @@ public final class AuthHandler implements Handler {
                 isWrite);
     }
 
-    /** Returns the values of the user header, or none unless the connection itself comes from an authenticating proxy. */
+    /**
+     * Returns the values of the user header, or none unless the connection itself comes from an authenticating proxy.
+     */
     private List<String> findProxyUsers(Request request) {
         List<AddressRange> proxies = authenticator.config().authProxies();
         // The request's own address may be from X-Forwarded-For.
@@ -119,8 +121,8 @@ public final class AuthHandler implements Handler {
 
     /**
      * Returns whether the request is a health check that needs no authentication. The raw path must match exactly;
-     * other encodings of the same route are not exempt. A locked node always responds to health checks, because a failed
-     * liveness probe would restart it with a file that prevents startup.
+     * other encodings of the same route are not exempt. A locked node always responds to health checks, because a
+     * failed liveness probe would restart it with a file that prevents startup.
      */
     private boolean isPublicHealthCheck(Context ctx) {
         return (isHealthPublic || authenticator.config().isLocked())

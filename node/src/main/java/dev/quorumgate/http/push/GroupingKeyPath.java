@@ -113,7 +113,9 @@ public final class GroupingKeyPath {
                         count, GroupingKey.LABELS_MAX));
     }
 
-    /** Adds the readable labels of a path to its rejection, so that the job's owners find it among the refused pushes. */
+    /**
+     * Adds the readable labels of a path to its rejection, so that the job's owners find it among the refused pushes.
+     */
     private RequestException withIntendedGroup(RequestException refusal) {
         Optional<String> job = tryDecodeValue(jobComponent, isJobBase64).filter(name -> !name.isEmpty());
         if (job.isEmpty()) {

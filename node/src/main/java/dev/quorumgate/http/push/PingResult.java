@@ -76,8 +76,8 @@ record PingResult(Command.Signal signal, int exitCode, Reason reason) {
     }
 
     /**
-     * Returns whether text that may be part of a label or parameter would report a failure as a suffix. The word "false"
-     * is more likely a flag, as in {@code /ipv6/false}.
+     * Returns whether text that may be part of a label or parameter would report a failure as a suffix. The word
+     * "false" is more likely a flag, as in {@code /ipv6/false}.
      */
     static boolean looksLikeFailure(String rawText) {
         String text = rawText.strip();

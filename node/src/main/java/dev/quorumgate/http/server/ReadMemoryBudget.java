@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Limits the memory that reads use in addition to the current state: the scrape and job caches, and replaced groups
- * that in-flight responses retain through their state views. All are released when the heap is nearly full. Thread-safe.
+ * that in-flight responses retain through their state views. All are released when the heap is nearly full.
+ * Thread-safe.
  */
 public final class ReadMemoryBudget {
     private static final Logger logger = LoggerFactory.getLogger(ReadMemoryBudget.class);

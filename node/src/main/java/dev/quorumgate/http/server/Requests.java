@@ -88,8 +88,8 @@ public final class Requests {
     }
 
     /**
-     * Returns the proxy or basic auth user, or else the names in a verified client certificate. For an anonymous client,
-     * the list is {@link Grant#UNAUTHENTICATED} if the node has passwords, and otherwise empty.
+     * Returns the proxy or basic auth user, or else the names in a verified client certificate. For an anonymous
+     * client, the list is {@link Grant#UNAUTHENTICATED} if the node has passwords, and otherwise empty.
      */
     public static List<String> userNames(Context ctx) {
         List<String> names = ctx.attribute(USER_NAMES_ATTRIBUTE);

@@ -16,10 +16,10 @@
  * <p>{@code FileWatcher} polls the file and its PEM files twice per second, so no request waits for the disk.
  * {@code docs/reference/security.md} says when each change takes effect.
  *
- * <p>After an invalid change, a node that rejects unknown clients keeps the last valid configuration, because a typo should not stop
- * pushes. Any other node is <em>locked</em>: it rejects all requests, because the change may have been meant to keep
- * clients out. A failed certificate renewal never locks a node. Removing a protection takes a restart, because a
- * truncated file is often still valid.
+ * <p>After an invalid change, a node that rejects unknown clients keeps the last valid configuration, because a typo
+ * should not stop pushes. Any other node is <em>locked</em>: it rejects all requests, because the change may have been
+ * meant to keep clients out. A failed certificate renewal never locks a node. Removing a protection takes a restart,
+ * because a truncated file is often still valid.
  *
  * <h2>Java limitations</h2>
  *

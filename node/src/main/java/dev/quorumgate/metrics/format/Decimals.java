@@ -18,13 +18,17 @@ public final class Decimals {
     /** The maximum length of a formatted number, as in {@code -2.2250738585072014e-308}. */
     public static final int LENGTH_MAX = 24;
 
-    /** Go uses plain notation from {@code 1e-4} to below {@code 1e6}, and Java from {@code 1e-3} to below {@code 1e7}. */
+    /**
+     * Go uses plain notation from {@code 1e-4} to below {@code 1e6}, and Java from {@code 1e-3} to below {@code 1e7}.
+     */
     private static final double PLAIN_END = 1e6;
 
     private static final double JAVA_PLAIN_START = 1e-3;
     private static final double JAVA_PLAIN_END = 1e7;
 
-    /** Up to this number, Java's layout prefers two close digits to a single one: {@code 4.9E-324} for {@code 5e-324}. */
+    /**
+     * Up to this number, Java's layout prefers two close digits to a single one: {@code 4.9E-324} for {@code 5e-324}.
+     */
     private static final double TINY_MAX = 20 * Double.MIN_VALUE; // 1e-322
 
     private static final byte[] LEADING_ZEROS = toAsciiBytes("0.000");

@@ -62,7 +62,9 @@ public record Label(String name, String value) {
         return Hash64.mix(hashSeries("", labels), Hash64.of(name));
     }
 
-    /** The series hash of older log formats, in which a metric name cancels an equal first label name. Must not change. */
+    /**
+     * The series hash of older log formats, in which a metric name cancels an equal first label name. Must not change.
+     */
     public static long hashSeries(String name, List<Label> labels) {
         long hash = Hash64.of(name);
         for (Label label : labels) {

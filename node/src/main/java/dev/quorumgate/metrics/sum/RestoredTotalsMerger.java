@@ -25,8 +25,8 @@ public record RestoredTotalsMerger(MetricFamily changed, boolean hasStored, bool
      * @param wasDeleted true if the totals were deleted at {@code savedAtNanos}; a current total then contains their
      *     counts only if an import has restored it
      * @param isPushedSince true if the current family was pushed later than the saved family
-     * @param isKnownToBeMissing true if a current total without a creation time lacks the deleted counts, as when it was
-     *     restored from an earlier deletion
+     * @param isKnownToBeMissing true if a current total without a creation time lacks the deleted counts, as when it
+     *     was restored from an earlier deletion
      */
     public record SaveContext(
             long savedAtNanos, boolean wasDeleted, boolean isPushedSince, boolean isKnownToBeMissing) {
@@ -103,8 +103,8 @@ public record RestoredTotalsMerger(MetricFamily changed, boolean hasStored, bool
     }
 
     /**
-     * Rejects a backup's totals if the current ones began between their creation and the backup. Both were then counting
-     * at the same time in different clusters, and it is unknown whether they counted the same events.
+     * Rejects a backup's totals if the current ones began between their creation and the backup. Both were then
+     * counting at the same time in different clusters, and it is unknown whether they counted the same events.
      *
      * @param current the current family, restricted to the series that {@code saved} also has
      */

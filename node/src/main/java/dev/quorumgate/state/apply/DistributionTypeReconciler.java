@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves the type conflict when a name is pushed as a summary but OTLP exports have stored it as a histogram, or vice
- * versa. A pushed summary that has no quantiles to lose is stored as a histogram. Any other such push is rejected, as in
- * the Pushgateway, so that one job never changes another's series. Single-use.
+ * versa. A pushed summary that has no quantiles to lose is stored as a histogram. Any other such push is rejected, as
+ * in the Pushgateway, so that one job never changes another's series. Single-use.
  */
 final class DistributionTypeReconciler {
     /** The bytes that one work unit covers when a family is decoded and re-encoded. Part of the log format. */

@@ -59,8 +59,8 @@ record RunRetention(EntryContext entry) {
     }
 
     /**
-     * Returns the runs that outlive a deleted group. Pushgateway users delete a group to clear its rejected push, so that
-     * failure remains only in a job that sends pings.
+     * Returns the runs that outlive a deleted group. Pushgateway users delete a group to clear its rejected push, so
+     * that failure remains only in a job that sends pings.
      */
     private RunHistory runsToKeep(Group group) {
         RunHistory all = entry.history().runsOf(group);

@@ -566,7 +566,8 @@ public sealed interface Command {
     /**
      * A check in {@link SetPauses}.
      *
-     * @param group one of its groups, for the permission check, because a check's key may lack labels that grants select
+     * @param group one of its groups, for the permission check, because a check's key may lack labels that grants
+     *     select
      */
     record PausedCheck(GroupingKey key, GroupingKey group) {}
 

@@ -43,9 +43,15 @@ public sealed interface Hint {
 
     /** Describes how an import interacts with totals that contain, or will contain, locally pushed counts. */
     enum OwnTotals implements Hint {
-        /** The local totals were pushed later and are kept, so they lack the imported counts. Rejected since log format 13. */
+        /**
+         * The local totals were pushed later and are kept, so they lack the imported counts. Rejected since log format
+         * 13.
+         */
         KEPT,
-        /** The local totals were pushed earlier and are replaced, so their counts are lost. Rejected since log format 13. */
+        /**
+         * The local totals were pushed earlier and are replaced, so their counts are lost. Rejected since log format
+         * 13.
+         */
         REPLACED,
         ADDED_TO,
         /** The local totals are unchanged, because they already include an earlier import. */

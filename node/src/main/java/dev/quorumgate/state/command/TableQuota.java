@@ -11,7 +11,8 @@ import dev.quorumgate.state.senders.SenderLimits;
  * @param trashBytes the size limit for deleted groups
  * @param senderBytes the size limit for the last values of OTLP senders
  * @param keys the maximum number of idempotency keys
- * @param borrowedBytes the size up to which live OTLP senders may exceed {@code senderBytes}, in heap that the groups leave free
+ * @param borrowedBytes the size up to which live OTLP senders may exceed {@code senderBytes}, in heap that the groups
+ *     leave free
  */
 public record TableQuota(long trashBytes, long senderBytes, long keys, long borrowedBytes) {
     /** The quota for log entries that do not specify one. */

@@ -346,14 +346,16 @@ public final class EntryFormat {
     }
 
     /**
-     * Returns whether undoing a deletion merges groups as a backup import does. Older entries skip a group that was pushed again.
+     * Returns whether undoing a deletion merges groups as a backup import does. Older entries skip a group that was
+     * pushed again.
      */
     public boolean mergesOnUndo() {
         return number >= LogFormat.CHECKS;
     }
 
     /**
-     * Returns whether the trash keeps the tombstones and job settings that a deletion or a wipe removes. Older entries discard them.
+     * Returns whether the trash keeps the tombstones and job settings that a deletion or a wipe removes. Older entries
+     * discard them.
      */
     public boolean movesChecksToTrash() {
         return number >= LogFormat.CHECKS;
@@ -367,28 +369,32 @@ public final class EntryFormat {
     }
 
     /**
-     * Returns whether a gauge is marked as a total of exported deltas, so that a restore adds to it. Older entries merge it as its rule says.
+     * Returns whether a gauge is marked as a total of exported deltas, so that a restore adds to it. Older entries
+     * merge it as its rule says.
      */
     public boolean tracksTotalsOfDeltas() {
         return number >= LogFormat.CHECKS;
     }
 
     /**
-     * Returns whether a restore also brings back tombstones, ping settings, run hosts and run intervals. Older entries restore only the runs of a stored group.
+     * Returns whether a restore also brings back tombstones, ping settings, run hosts and run intervals. Older entries
+     * restore only the runs of a stored group.
      */
     public boolean restoresFullRunState() {
         return number >= LogFormat.CHECKS;
     }
 
     /**
-     * Returns whether a restored summary or histogram is converted to the type that its total has now. Older entries skip it.
+     * Returns whether a restored summary or histogram is converted to the type that its total has now. Older entries
+     * skip it.
      */
     public boolean convertsRestoredDistributions() {
         return number >= LogFormat.CHECKS;
     }
 
     /**
-     * Returns whether imported series are removed from deleted groups in the trash, so that an undo does not add them again. Older entries look only at deletions of series.
+     * Returns whether imported series are removed from deleted groups in the trash, so that an undo does not add them
+     * again. Older entries look only at deletions of series.
      */
     public boolean removesImportsFromDeletedGroups() {
         return number >= LogFormat.CHECKS;
@@ -460,8 +466,8 @@ public final class EntryFormat {
     }
 
     /**
-     * Returns whether a deleted group keeps its runs and failures. In older entries, a deletion clears the failures, and
-     * a recreated group starts without runs.
+     * Returns whether a deleted group keeps its runs and failures. In older entries, a deletion clears the failures,
+     * and a recreated group starts without runs.
      */
     public boolean keepsRunsOfDeletedGroups() {
         return number >= LogFormat.LASTING_RUNS;
@@ -579,7 +585,9 @@ public final class EntryFormat {
         return number >= LogFormat.FAIR_SHARES;
     }
 
-    /** Returns whether a rejection names a rule by its file, and escapes its selector. Older entries give its number. */
+    /**
+     * Returns whether a rejection names a rule by its file, and escapes its selector. Older entries give its number.
+     */
     public boolean namesRulesByFile() {
         return number >= LogFormat.FAIR_SHARES;
     }

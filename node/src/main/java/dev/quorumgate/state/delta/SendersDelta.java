@@ -181,8 +181,8 @@ public final class SendersDelta {
     }
 
     /**
-     * Returns a row's interval after this export. Exports within one second of the clock count as one, as a flush and the
-     * shutdown after it nearly always do, whereas a process that keeps exporting soon reaches the next second.
+     * Returns a row's interval after this export. Exports within one second of the clock count as one, as a flush and
+     * the shutdown after it nearly always do, whereas a process that keeps exporting soon reaches the next second.
      */
     private int nextInterval(int interval, long seenNanos) {
         long gap = Math.min(

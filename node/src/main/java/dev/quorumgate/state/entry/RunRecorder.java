@@ -123,7 +123,9 @@ public final class RunRecorder {
         delta.setRuns(group, runs);
     }
 
-    /** A process can change its result with every export, so its failure is final only once it leaves the group's runs. */
+    /**
+     * A process can change its result with every export, so its failure is final only once it leaves the group's runs.
+     */
     private void keepEvictedFailures(GroupingKey key, ProcessHistory before, ProcessHistory after) {
         for (Run run : before.runs()) {
             if (run.isFailure()

@@ -177,8 +177,8 @@ record CurrentPoints(ProcessExport.Context context) {
     }
 
     /**
-     * Stores a sum, and returns its encoded value. In the {@code sum} mode, any export of a run renews its contributions.
-     * That is done when they expire, so that the export's cost does not depend on their number.
+     * Stores a sum, and returns its encoded value. In the {@code sum} mode, any export of a run renews its
+     * contributions. That is done when they expire, so that the export's cost does not depend on their number.
      */
     static byte[] storeSum(ProcessTables tables, WriterSum sum, GaugeMode mode) {
         double value = sum.store(expired -> mode == GaugeMode.SUM && expired.run() != 0

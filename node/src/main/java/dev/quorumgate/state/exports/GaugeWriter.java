@@ -89,7 +89,9 @@ record GaugeWriter(
                 Increments.gaugeModeOf(latest.family(), totals.aggregation(), entry.totals()::spendWork));
     }
 
-    /** Returns the stored family updated with the values, whose mode must not be a sum. The result may have no series. */
+    /**
+     * Returns the stored family updated with the values, whose mode must not be a sum. The result may have no series.
+     */
     GroupFamily write(@Nullable GroupFamily stored, LastValues values) throws NotAddableException {
         MetricFamily family = values.latest.family();
         if (values.mode == GaugeMode.LAST_RUN) {

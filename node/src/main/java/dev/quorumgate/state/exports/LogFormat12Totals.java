@@ -167,8 +167,8 @@ record LogFormat12Totals(ProcessExport.Context context) implements ProcessExport
     }
 
     /**
-     * Returns whether the contributions to one of the sent sums were evicted. A restore or a new rule also leaves values
-     * without contributions, so this requires a sender table that is at least half full.
+     * Returns whether the contributions to one of the sent sums were evicted. A restore or a new rule also leaves
+     * values without contributions, so this requires a sender table that is at least half full.
      */
     private boolean hasLostContributions(@Nullable GroupFamily stored, MetricFamily sent) throws NotAddableException {
         Senders senders = context.entry().history().senders();

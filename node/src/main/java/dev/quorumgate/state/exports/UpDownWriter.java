@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The process, or host, that contributes to the {@link WriterSum} of an up-down counter. A process does not announce its
- * end, so one that exports periodically counts as running until it misses an export. Any other counts until the next
- * process starts. The constants are part of the log format.
+ * The process, or host, that contributes to the {@link WriterSum} of an up-down counter. A process does not announce
+ * its end, so one that exports periodically counts as running until it misses an export. Any other counts until the
+ * next process starts. The constants are part of the log format.
  *
  * <p>A stable instance ID, or a host name with a process ID, is an identity that other processes can have too. One
  * contribution belongs to that identity, and a process takes it over if it has started after the last export of its

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * because undoing the deletions would otherwise add their counts twice.
  *
  * @param seriesDeletions the IDs of the group's series deletions, cached because finding them scans the whole trash
- * @param groupDeletions the group's own deletions; empty if the log format cannot merge a deleted group into the current
- *     group
+ * @param groupDeletions the group's own deletions; empty if the log format cannot merge a deleted group into the
+ *     current group
  * @param savedAtNanos the time of the backup
  */
 record TrashOverlap(List<Long> seriesDeletions, List<Trash.Id> groupDeletions, long savedAtNanos) {

@@ -15,7 +15,10 @@ import java.util.stream.IntStream;
 
 /** The permissions that the rules grant to one client. Immutable. */
 public final class Permissions {
-    /** Unrestricted access, which applies to the admin port, and to identified users if the rules have no access section. */
+    /**
+     * Unrestricted access, which applies to the admin port, and to identified users if the rules have no access
+     * section.
+     */
     public static final Permissions ALL = of(Permission.ADMIN, List.of(GroupSelector.ALL), true);
 
     /** No access, for reads on a node that does not know the access rules. */

@@ -6,8 +6,8 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A period in which a job or a check does not alert. It is kept after its end, because the runs that were due in it stay
- * excused.
+ * A period in which a job or a check does not alert. It is kept after its end, because the runs that were due in it
+ * stay excused.
  *
  * @param isResumed true if it was ended early. It is then over whatever a reader's clock says
  * @param user the name of the user who set it

@@ -197,7 +197,10 @@ public final class LabelMatcher {
         return alternatives().stream().anyMatch(Glob::isLiteral);
     }
 
-    /** Returns true if no value satisfies both matchers, because they require different beginnings, and false if in doubt. */
+    /**
+     * Returns true if no value satisfies both matchers, because they require different beginnings, and false if in
+     * doubt.
+     */
     public boolean excludes(LabelMatcher other) {
         return name.equals(other.name)
                 && !alternatives().isEmpty()

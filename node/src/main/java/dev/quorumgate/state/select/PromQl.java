@@ -3,7 +3,9 @@ package dev.quorumgate.state.select;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
-/** Writes label names and strings so that {@link SelectorParser} reads them back. The result is the same on every JDK. */
+/**
+ * Writes label names and strings so that {@link SelectorParser} reads them back. The result is the same on every JDK.
+ */
 public final class PromQl {
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z_]\\w*");
 

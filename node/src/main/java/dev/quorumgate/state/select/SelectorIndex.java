@@ -13,11 +13,12 @@ import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /**
- * Finds the selectors of a list that may match a group, in a time that does not depend on the other selectors. Immutable.
+ * Finds the selectors of a list that may match a group, in a time that does not depend on the other selectors.
+ * Immutable.
  *
- * <p>Each selector is filed under one of its matchers: under the values that the matcher spells out, or the prefixes that
- * it requires. A selector without such a matcher is a candidate for every group. The state machine counts work for each
- * candidate, so this filing is part of log format 13.
+ * <p>Each selector is filed under one of its matchers: under the values that the matcher spells out, or the prefixes
+ * that it requires. A selector without such a matcher is a candidate for every group. The state machine counts work for
+ * each candidate, so this filing is part of log format 13.
  *
  * <p>All methods return positions in ascending order, in arrays that the caller must not modify.
  */
@@ -80,7 +81,9 @@ public final class SelectorIndex {
         return converted;
     }
 
-    /** Returns the terms of the matcher that the fewest selectors share, as the host in a rule for each host of a job. */
+    /**
+     * Returns the terms of the matcher that the fewest selectors share, as the host in a rule for each host of a job.
+     */
     private static List<Term> chooseTerms(GroupSelector selector, Map<Term, Integer> uses) {
         List<Term> best = List.of();
         int bestUses = Integer.MAX_VALUE;

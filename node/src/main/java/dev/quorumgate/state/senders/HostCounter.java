@@ -13,7 +13,8 @@ import java.util.function.LongConsumer;
  * their past would look like a burst to {@code rate()}, and removing it like a reset.
  *
  * <p>A host may have no name, and a container has a new one in every run. All values therefore also pass through shared
- * {@link Lanes}, in which such a host continues the machine that it resembles. Single-use, for one export of one metric.
+ * {@link Lanes}, in which such a host continues the machine that it resembles. Single-use, for one export of one
+ * metric.
  */
 public final class HostCounter {
     /** The key of the {@link LastHost} among the totals. Part of the log format. */

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  *
  * <p>Prometheus counts every fall as a reset, which would add the whole value whenever two forks alternate. The price
- * of lanes is that a counter is undercounted if it passes its earlier peak within five minutes of a reset. The constants
- * are part of the log format. Single-use.
+ * of lanes is that a counter is undercounted if it passes its earlier peak within five minutes of a reset. The
+ * constants are part of the log format. Single-use.
  */
 public final class Lanes {
     private static final int LANES_MAX = 16;

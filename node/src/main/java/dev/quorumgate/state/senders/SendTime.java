@@ -39,8 +39,8 @@ public record SendTime(long nanos, long correctedNanos) {
     }
 
     /**
-     * Like {@link #nanosOnClockOf}, for a time from the same identity. A slightly earlier time is then a delayed export,
-     * whose delay makes the fast clock look correct.
+     * Like {@link #nanosOnClockOf}, for a time from the same identity. A slightly earlier time is then a delayed
+     * export, whose delay makes the fast clock look correct.
      */
     public long nanosForSameSender(SendTime other) {
         return nanos - other.nanos <= REORDER_NANOS ? nanos : nanosOnClockOf(other);

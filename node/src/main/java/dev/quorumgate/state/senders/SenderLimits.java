@@ -13,11 +13,11 @@ import java.util.Optional;
  *   <li>Above the maximum size, silent senders are evicted, and then those that have exported only once.
  * </ol>
  *
- * <p>Memory that repeating senders hold cannot be taken back, so no job may fill the table. The last eighth is headroom,
- * which a job above its fair share cannot use for new processes. Its known processes may grow into half of it, because
- * their values do so without new series. A job below its fair share may use nearly all of it. A job that is so small
- * that it would also fit into its share of the headroom alone is never rejected, even if the maximum has fallen below
- * what the large jobs already use. A sender becomes repeating only while its job has room.
+ * <p>Memory that repeating senders hold cannot be taken back, so no job may fill the table. The last eighth is
+ * headroom, which a job above its fair share cannot use for new processes. Its known processes may grow into half of
+ * it, because their values do so without new series. A job below its fair share may use nearly all of it. A job that is
+ * so small that it would also fit into its share of the headroom alone is never rejected, even if the maximum has
+ * fallen below what the large jobs already use. A sender becomes repeating only while its job has room.
  *
  * @param reservedBytes the size that the table may always have
  * @param bytesMax the size including borrowed heap

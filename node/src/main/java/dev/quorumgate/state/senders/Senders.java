@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The OTLP senders that the cluster tracks, partitioned by job so that a busy job evicts its own senders. {@link SenderLimits} chooses them. The constants
- * are part of the log format. Immutable.
+ * The OTLP senders that the cluster tracks, partitioned by job so that a busy job evicts its own senders.
+ * {@link SenderLimits} chooses them. The constants are part of the log format. Immutable.
  *
  * <p>An evicted sender leaves an entry in {@link SenderTombstones}. When the tombstone is evicted too, the partition
  * keeps a watermark: the latest start time of the senders it has lost.
@@ -154,9 +154,9 @@ public final class Senders {
     }
 
     /**
-     * Evicts a sender as log formats up to 12 do, which know no repeating senders: the oldest overall if it is inactive,
-     * and otherwise the oldest of the largest partition. If tombstones use over a quarter of the memory, evicts the
-     * oldest tombstone instead. The table must not be empty.
+     * Evicts a sender as log formats up to 12 do, which know no repeating senders: the oldest overall if it is
+     * inactive, and otherwise the oldest of the largest partition. If tombstones use over a quarter of the memory,
+     * evicts the oldest tombstone instead. The table must not be empty.
      */
     public Senders evictOldest(long nowNanos, boolean leavesTombstone) {
         if (4 * tombstones.bytes() > bytes()) {

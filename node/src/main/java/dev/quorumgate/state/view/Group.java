@@ -197,7 +197,9 @@ public record Group(
         return hasExports || rules.aggregationOf(key).isPresent();
     }
 
-    /** Returns whether the group has exports from before log format 13, so that it is unknown which families they wrote. */
+    /**
+     * Returns whether the group has exports from before log format 13, so that it is unknown which families they wrote.
+     */
     public boolean lacksOrigins() {
         return hasExports
                 && families.toList().stream()

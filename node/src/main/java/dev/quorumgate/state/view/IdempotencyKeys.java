@@ -16,8 +16,8 @@ import java.util.UUID;
  * log format. Immutable.
  *
  * <p>In a full table, the job with the most keys loses its oldest. But if that job has at most half of the keys, a key
- * that is older than {@link #RETRY_WINDOW} goes first. Otherwise, the day-old keys of many quiet jobs would leave a busy
- * job no time for its retries.
+ * that is older than {@link #RETRY_WINDOW} goes first. Otherwise, the day-old keys of many quiet jobs would leave a
+ * busy job no time for its retries.
  */
 public final class IdempotencyKeys {
     public static final Duration RETENTION = Duration.ofDays(1);
@@ -96,7 +96,9 @@ public final class IdempotencyKeys {
         return byId;
     }
 
-    /** Returns how long the retries of the busiest job are deduplicated, which is less than a day at high push rates. */
+    /**
+     * Returns how long the retries of the busiest job are deduplicated, which is less than a day at high push rates.
+     */
     public Duration deduplicationWindow(long nowNanos, long capacity) {
         return byId.isEmpty() || byId.size() < Math.min(KEYS_MAX, capacity)
                 ? RETENTION

@@ -34,7 +34,8 @@ public final class ImportedKeys {
     }
 
     /**
-     * Identifies the state of a group on the source gateway, so that a repeated import can tell whether it has new counts.
+     * Identifies the state of a group on the source gateway, so that a repeated import can tell whether it has new
+     * counts.
      *
      * @param pushSeconds the time of the last push, with the precision that the source's API reports
      * @param series the number of series, because an import may have omitted some
@@ -46,7 +47,9 @@ public final class ImportedKeys {
         /** The imported counts were deleted, so every version adds to it. */
         public static final SourceVersion DELETED = new SourceVersion(-1, 0);
 
-        /** Returns whether this version may have counts that the other lacks. An older one may be from another gateway. */
+        /**
+         * Returns whether this version may have counts that the other lacks. An older one may be from another gateway.
+         */
         public boolean mayAddTo(SourceVersion other) {
             return pushSeconds != other.pushSeconds || series > other.series;
         }

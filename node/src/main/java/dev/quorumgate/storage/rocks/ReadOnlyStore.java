@@ -85,8 +85,8 @@ public final class ReadOnlyStore implements Closeable {
     }
 
     /**
-     * Verifies the checksums of a snapshot's files, and its applied log index. Reads the disk instead of the page cache,
-     * if the file system allows it.
+     * Verifies the checksums of a snapshot's files, and its applied log index. Reads the disk instead of the page
+     * cache, if the file system allows it.
      *
      * @param expectedIndex the expected log index; a store with a corrupt MANIFEST may open at an earlier index
      * @throws CorruptStoreException if the snapshot is corrupt

@@ -128,8 +128,8 @@ public final class StoreLoader {
     }
 
     /**
-     * Streams the stored groups and OTLP senders to the consumers without building a state view, and returns the remaining job data.
-     * Throws the same exceptions as {@link #load}, but cannot verify the state hash.
+     * Streams the stored groups and OTLP senders to the consumers without building a state view, and returns the
+     * remaining job data. Throws the same exceptions as {@link #load}, but cannot verify the state hash.
      */
     public static JobMetadata readGroups(
             String storeName,

@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks, for each row of the sizing table in {@code docs/reference/sizing.md}, that all budgets and the recommended number
- * of groups fit in the heap together.
+ * Checks, for each row of the sizing table in {@code docs/reference/sizing.md}, that all budgets and the recommended
+ * number of groups fit in the heap together.
  */
 class HeapBudgetsTest {
     /**

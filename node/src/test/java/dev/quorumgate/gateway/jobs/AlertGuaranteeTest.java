@@ -10,7 +10,10 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Goal: a scheduled job that stops succeeding alerts within the documented time, a healthy or paused job never does, and no history shows more successes than occurred. */
+/**
+ * Goal: a scheduled job that stops succeeding alerts within the documented time, a healthy or paused job never does,
+ * and no history shows more successes than occurred.
+ */
 @Tag("slow")
 class AlertGuaranteeTest {
     private static final int SEEDS = Integer.getInteger("jobs.seeds", 400);

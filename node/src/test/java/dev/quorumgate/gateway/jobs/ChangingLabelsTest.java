@@ -89,7 +89,9 @@ class ChangingLabelsTest {
                 .anyMatch(alert -> alert.contains("team=\"y\""));
     }
 
-    /** Each sender has a label and one outcome per hour: {@code .} succeeds, {@code X} fails, {@code _} does not run. */
+    /**
+     * Each sender has a label and one outcome per hour: {@code .} succeeds, {@code X} fails, {@code _} does not run.
+     */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         instance/3f9a0c17be21 ....X___; instance/c04d9e6b1a77 _____...       | instance

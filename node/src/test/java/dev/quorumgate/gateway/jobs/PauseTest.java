@@ -27,7 +27,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Verifies pauses through the HTTP API and the CLI. {@link AlertGuaranteeTest} combines them with all other settings. */
+/**
+ * Verifies pauses through the HTTP API and the CLI. {@link AlertGuaranteeTest} combines them with all other settings.
+ */
 class PauseTest {
     private final JobFixture scene = new JobFixture(new TestServer.Builder());
     private final TestServer server = scene.server;

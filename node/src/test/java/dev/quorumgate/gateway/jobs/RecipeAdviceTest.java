@@ -23,8 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Goal: a healthy job that follows a recipe of the manual, but has a label that changes from run to run, gets one piece of
- * advice, and is ok once it follows that.
+ * Goal: a healthy job that follows a recipe of the manual, but has a label that changes from run to run, gets one piece
+ * of advice, and is ok once it follows that.
  */
 class RecipeAdviceTest {
     /** The queries of the manual's pings. An empty one stands for a push under the manual's rule. */

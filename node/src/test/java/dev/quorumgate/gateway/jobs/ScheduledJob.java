@@ -96,7 +96,10 @@ final class ScheduledJob {
         }
     }
 
-    /** The scope of a pause, and how it ends. It lasts from the first broken run until three intervals after the alert is due. */
+    /**
+     * The scope of a pause, and how it ends. It lasts from the first broken run until three intervals after the alert
+     * is due.
+     */
     private enum Pausing {
         NONE,
         JOB,

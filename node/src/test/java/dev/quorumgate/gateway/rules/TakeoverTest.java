@@ -17,7 +17,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Goal: no file silently changes the groups of another, and a team's changes to its own groups need no confirmation. */
+/**
+ * Goal: no file silently changes the groups of another, and a team's changes to its own groups need no confirmation.
+ */
 class TakeoverTest {
     private final JobFixture scene = new JobFixture(new TestServer.Builder());
 

@@ -114,7 +114,9 @@ class CumulativePointsTest {
         assertThat(total.getBucket(0).getCumulativeCount()).isEqualTo(3);
     }
 
-    /** Each point is written as {@code start minute:minute:count}. Minute 0 begins an hour, and no step of 7 minutes. */
+    /**
+     * Each point is written as {@code start minute:minute:count}. Minute 0 begins an hour, and no step of 7 minutes.
+     */
     @ParameterizedTest(name = "{0}")
     @CsvSource({
         "cumulative, 0:1:10 0:2:20 0:3:30 0:4:40 0:5:50 0:6:60, 60",

@@ -23,7 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests how gauges and up-down counters combine the values of processes that overlap, follow each other, or are late. */
+/**
+ * Tests how gauges and up-down counters combine the values of processes that overlap, follow each other, or are late.
+ */
 class CurrentPointsTest {
     private final ExportingJob etl = new ExportingJob();
     private final long start = etl.advanceClock(0);

@@ -23,9 +23,9 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Simulates the processes of one job, and knows what they have counted. Between them and the cluster is a collector that
- * deletes an attribute, and splits, merges, delays and repeats requests. The simulation avoids only the inputs that the
- * manual lists as ambiguous.
+ * Simulates the processes of one job, and knows what they have counted. Between them and the cluster is a collector
+ * that deletes an attribute, and splits, merges, delays and repeats requests. The simulation avoids only the inputs
+ * that the manual lists as ambiguous.
  */
 final class FleetSimulation {
     static final int TICK_SECONDS = 10;

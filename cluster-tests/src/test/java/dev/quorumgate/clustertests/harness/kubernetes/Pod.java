@@ -22,8 +22,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Simulates the lifecycle of a pod. After the init containers, the first container is started, probed for startup and readiness,
- * restarted when it exits, and stopped after its preStop hook.
+ * Simulates the lifecycle of a pod. After the init containers, the first container is started, probed for startup and
+ * readiness, restarted when it exits, and stopped after its preStop hook.
  */
 final class Pod implements Runnable {
     private static final int RESTART_SECONDS = 10;

@@ -18,7 +18,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The panels of a dashboard in {@code docker/monitoring}, with the job set to "quorumgate", and other variables to "All". */
+/**
+ * The panels of a dashboard in {@code docker/monitoring}, with the job set to "quorumgate", and other variables to
+ * "All".
+ */
 public record Dashboard(JsonObject json) {
     private static final Path FILE = Build.root().resolve("docker/monitoring/dashboard.json");
 

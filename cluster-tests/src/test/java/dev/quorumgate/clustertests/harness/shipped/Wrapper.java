@@ -13,7 +13,9 @@ public final class Wrapper {
 
     private Wrapper() {}
 
-    /** Returns the environment of a host that has the wrapper, the gateway's address, and the programs in a directory. */
+    /**
+     * Returns the environment of a host that has the wrapper, the gateway's address, and the programs in a directory.
+     */
     public static Map<String, String> environment(String url, Path programs) {
         return Map.of(
                 "PATH",

@@ -17,8 +17,8 @@ import java.util.function.Function;
 
 /**
  * Sends groups to the cluster in batches, and delivers each group's replies in the order in which the groups were
- * added. Only one batch exists at a time, so the CLI and the node hold at most {@link PushBatchLimits#BYTES_MAX}, or one
- * larger group.
+ * added. Only one batch exists at a time, so the CLI and the node hold at most {@link PushBatchLimits#BYTES_MAX}, or
+ * one larger group.
  *
  * <p>A group has one or more parts, which are pushes. A part is sent only after the previous part has been accepted.
  * Not thread-safe.

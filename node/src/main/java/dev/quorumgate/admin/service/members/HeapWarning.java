@@ -14,7 +14,9 @@ import java.util.function.LongSupplier;
  * @param trashBytes supplies the current trash capacity, so the check must run before the node is added
  */
 record HeapWarning(ClusterAdmin admin, LongSupplier trashBytes) {
-    /** Returns the warning for a joining node, or an empty string if its heap is large enough or it does not respond. */
+    /**
+     * Returns the warning for a joining node, or an empty string if its heap is large enough or it does not respond.
+     */
     String checkNode(Member node) {
         return admin.fetchReport(node, 0, MemberPoll.TIMEOUT)
                 .thenApply(report -> formatWarning(node, report.heap().budgets()))

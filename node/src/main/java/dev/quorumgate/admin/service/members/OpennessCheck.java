@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Rejects a joining node that would serve clients whom the members reject. A member serves all groups, so the cluster is
- * as open as its most open member. Runs on the leader.
+ * Rejects a joining node that would serve clients whom the members reject. A member serves all groups, so the cluster
+ * is as open as its most open member. Runs on the leader.
  */
 public final class OpennessCheck {
     /** Covers the moment in which a new leader applies its rules. */

@@ -8,8 +8,8 @@ import org.apache.ratis.server.leader.LogAppender;
 
 /**
  * Lets a member lead while its log ends with an uncommitted promotion. The promoted member is then both a voter and a
- * listener, so Ratis creates two log appenders for it, and fails an assertion. It ignores the failure, and the winner of
- * the election keeps a leader's role forever without leading.
+ * listener, so Ratis creates two log appenders for it, and fails an assertion. It ignores the failure, and the winner
+ * of the election keeps a leader's role forever without leading.
  */
 final class DuplicateAppenders {
     private DuplicateAppenders() {}

@@ -102,7 +102,9 @@ public record GroupRuns(Group group, Presence presence, GroupPolicy groupPolicy,
         return presence == Presence.DELETED ? group.retainsFailures() : presence != Presence.TRASHED;
     }
 
-    /** Returns whether a push at the given time may be part of one of the group's runs that has not reported its end. */
+    /**
+     * Returns whether a push at the given time may be part of one of the group's runs that has not reported its end.
+     */
     public boolean isInUnfinishedRun(long timeNanos) {
         return pings().openStarts().stream()
                 .anyMatch(start -> start.timeNanos() <= timeNanos

@@ -22,8 +22,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Creates a placeholder check for each schedule that names a job but matches no group. The placeholder keeps the last run
- * time of deleted groups.
+ * Creates a placeholder check for each schedule that names a job but matches no group. The placeholder keeps the last
+ * run time of deleted groups.
  *
  * @param trashed returns the job's groups that are only in the trash
  */

@@ -70,7 +70,9 @@ public final class StartedRuns {
         }
     }
 
-    /** Returns a failure for each of a group's OTLP processes that hangs. In a job that sends pings, only they are runs. */
+    /**
+     * Returns a failure for each of a group's OTLP processes that hangs. In a job that sends pings, only they are runs.
+     */
     public List<RunResult> findHungProcesses(GroupRuns group) {
         List<RunResult> failures = new ArrayList<>();
         for (Run run : job.runCounters().hasPinged()

@@ -73,7 +73,10 @@ public record JobPage(
             return Links.buildUrl("api/v2/jobs/retire", "job", check.checkKey().job(), "check", id());
         }
 
-        /** Returns the URL that retires the checks of this check's host in all jobs, if it has the label {@code instance}. */
+        /**
+         * Returns the URL that retires the checks of this check's host in all jobs, if it has the label
+         * {@code instance}.
+         */
         public Optional<String> retireHostUrl() {
             return check.checkKey().labels().stream()
                     .filter(label -> label.name().equals("instance")

@@ -27,8 +27,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The view model of the rules page, which lists each rule with the number of groups that it matches, and then the access
- * entries.
+ * The view model of the rules page, which lists each rule with the number of groups that it matches, and then the
+ * access entries.
  *
  * @param accessUrl the page on which the access entries begin, if that is a later one
  * @param isComplete true if the user may scrape all groups. Otherwise only the rules for the user's groups are listed,
@@ -153,7 +153,9 @@ public record RulesPage(
                 .toList();
     }
 
-    /** A file is the user's own if the user may read the details of its scope or, without scopes, of all its entries. */
+    /**
+     * A file is the user's own if the user may read the details of its scope or, without scopes, of all its entries.
+     */
     private static boolean isOwnFile(String file, Rules rules, Permissions permissions) {
         SourceLines lines = rules.lines();
         if (!lines.scopes().isEmpty()) {

@@ -31,7 +31,10 @@ public record ExportedResource(
         RefusedPoints refused,
         long fingerprint,
         boolean hasUniqueContent) {
-    /** The prefix of the attributes that state grouping labels, with which a wrapped job exports to the group of its pings. */
+    /**
+     * The prefix of the attributes that state grouping labels, with which a wrapped job exports to the group of its
+     * pings.
+     */
     static final String GROUPING_PREFIX = "quorumgate.label.";
 
     /**

@@ -150,8 +150,8 @@ public final class MetricMessageReader {
     }
 
     /**
-     * Returns the metric's encoded fields without its labels and timestamp: the bytes buffered so far, followed by the body range
-     * from {@code from} to {@code to}.
+     * Returns the metric's encoded fields without its labels and timestamp: the bytes buffered so far, followed by the
+     * body range from {@code from} to {@code to}.
      */
     private byte[] copyValueBytes(int from, int to) {
         if (valueBuffer.size() == 0) {
