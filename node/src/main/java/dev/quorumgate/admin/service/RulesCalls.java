@@ -60,7 +60,7 @@ import java.util.stream.Stream;
  *
  * <p>{@code ApplyRules} rejects a lockout only if the request sets {@code refuse_lockout}, which a client omits once
  * the operator has confirmed. It rejects an {@link Omission} unless the request confirms it, which a rules file cannot.
- * A {@link Takeover} needs the same confirmation, but not from a rules file, whose review is {@code rules diff}.
+ * A {@link Takeover} is only a warning, because the new rules state it explicitly.
  */
 final class RulesCalls {
     /** Short, so that a dead member does not delay reading the rules. A change polls again. */
@@ -117,7 +117,7 @@ final class RulesCalls {
         try {
             Client client = OperatorIdentity.currentClient();
             Rules rules = parse(request.getText());
-            return addNextRuns(rules, apply(rules, request, /* isFromFile= */ false, expectedVersion, client, deadline))
+            return addNextRuns(rules, apply(rules, request, expectedVersion, client, deadline))
                     .build();
         } catch (RulesTooLargeException e) {
             throw new UnsafeOperationException(
@@ -130,16 +130,12 @@ final class RulesCalls {
                     .addAllMistakes(String.valueOf(e.getMessage()).lines().toList())
                     .build();
         } catch (OmissionException e) {
-            throw unconfirmedError(String.valueOf(e.getMessage()));
+            throw new UnsafeOperationException(
+                    "nothing was changed, because " + e.getMessage(),
+                    Optional.empty(),
+                    "correct the file, or confirm these effects with --yes",
+                    false);
         }
-    }
-
-    private static UnsafeOperationException unconfirmedError(String reason) {
-        return new UnsafeOperationException(
-                "nothing was changed, because " + reason,
-                Optional.empty(),
-                "correct the file, or confirm these effects with --yes",
-                false);
     }
 
     /** A member of 0.7.0 would stop at the permission {@code read}, and forget the scopes. */
@@ -172,23 +168,12 @@ final class RulesCalls {
     /** Applies the content of {@code --rules.file}, and returns the warnings. */
     List<String> applyFile(Rules rules, long version, Client client, CallDeadline deadline) throws Exception {
         RulesTooLargeException.throwIfExceeded(RulesSizeEstimator.estimateBytes(rules), admin.rulesBudget());
-        return apply(
-                        rules,
-                        ApplyRulesRequest.getDefaultInstance(),
-                        /* isFromFile= */ true,
-                        OptionalLong.of(version),
-                        client,
-                        deadline)
+        return apply(rules, ApplyRulesRequest.getDefaultInstance(), OptionalLong.of(version), client, deadline)
                 .getWarningsList();
     }
 
     private ApplyRulesReply.Builder apply(
-            Rules rules,
-            ApplyRulesRequest request,
-            boolean isFromFile,
-            OptionalLong expectedVersion,
-            Client client,
-            CallDeadline deadline)
+            Rules rules, ApplyRulesRequest request, OptionalLong expectedVersion, Client client, CallDeadline deadline)
             throws Exception {
         ApplyRulesReply.Builder reply = ApplyRulesReply.newBuilder();
         StateView view = deadline.await(reader.readLinearizable());
@@ -236,14 +221,8 @@ final class RulesCalls {
                 .addAllWarnings(GroupingHints.findWarnings(evaluators.forPreview(view, rules, Instant.now())));
         boolean isRejected = request.getRefuseLockout() && reply.getNeedsConfirmation();
         // The response to a lockout also lists the omissions, so that the operator sees all that --yes confirms.
-        if (!request.getDryRun() && !request.getConfirmOmissions() && !isRejected) {
-            if (!omissions.isEmpty()) {
-                throw new OmissionException(omissions);
-            }
-            if (!takeovers.isEmpty() && !isFromFile) {
-                throw unconfirmedError(
-                        "a file changes groups for which another file has rules\n  " + String.join("\n  ", takeovers));
-            }
+        if (!request.getDryRun() && !request.getConfirmOmissions() && !isRejected && !omissions.isEmpty()) {
+            throw new OmissionException(omissions);
         }
         boolean isChange =
                 !rules.equals(view.rules().document()) || view.backlog().rules().isPresent();
@@ -261,7 +240,7 @@ final class RulesCalls {
                 if (expectedVersion.isPresent()) {
                     throw versionConflictError(version);
                 }
-                return apply(rules, request, isFromFile, expectedVersion, client, deadline);
+                return apply(rules, request, expectedVersion, client, deadline);
             }
         }
         return reply.setPreviousText(view.rules().document().text());

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: no file silently changes the groups of another, and a team's changes to its own groups need no confirmation.
+ * Goal: no file silently changes the groups of another, and a team's changes to its own groups cause no warning.
  */
 class TakeoverTest {
     private final JobFixture scene = new JobFixture(new TestServer.Builder());
@@ -60,21 +60,19 @@ class TakeoverTest {
             analytics.yml | {match: '{job=~"ads-.*"}', labels: {severity: critical}}  |
             payments.yml  | {match: '{job=~"pay-.*"}', labels: {severity: critical}}  |
             """)
-    void changeToGroupsOfAnotherFileNeedsConfirmation(String file, String rule, String setting) throws IOException {
+    void changeToGroupsOfAnotherFileCausesWarning(String file, String rule, String setting) throws IOException {
         write(file, "rules: [" + rule + "]");
 
         JobFixture.CliResult diff = scene.runCli("rules", "diff", directory.toString(), "-o", "json");
         JobFixture.CliResult apply = scene.runCli("rules", "apply", directory.toString());
 
-        assertThat(diff.out()).contains("\"needs_confirmation\" : " + (setting != null));
-        assertThat(apply.exitCode()).isEqualTo(setting == null ? 0 : 6);
+        assertThat(diff.out()).contains("\"needs_confirmation\" : false");
+        assertThat(apply.exitCode()).isZero();
+        assertThat(apply.err().contains("alters")).isEqualTo(setting != null);
         if (setting != null) {
             String warning = "rule " + file + ":1 alters " + setting + " of 2 groups for which payments.yml has rules";
             assertThat(List.of(diff.err(), apply.err())).allMatch(text -> text.contains(warning));
             assertThat(diff.out()).contains("taken_over", "instance=\\\"b\\\"");
-            assertThat(scene.runCli("rules", "apply", directory.toString(), "--yes")
-                            .exitCode())
-                    .isZero();
             assertThat(scene.runCli("rules", "diff", directory.toString()).err())
                     .doesNotContain("alters");
         }
@@ -89,9 +87,10 @@ class TakeoverTest {
                 .isZero();
         write("payments.yml", "# ours\nrules: [{match: '{}', grace: 2h, expected_every: 1d}]");
 
-        assertThat(scene.runCli("rules", "apply", directory.toString()).exitCode())
-                .isZero();
+        JobFixture.CliResult apply = scene.runCli("rules", "apply", directory.toString());
 
+        assertThat(apply.exitCode()).isZero();
+        assertThat(apply.err()).doesNotContain("alters");
         assertThat(scene.server.get("/job?name=pay-settle").text()).contains("the schedule of rule payments.yml:2");
         assertThat(scene.server.get("/group?job=pay-settle&instance=a").text()).contains("Rule payments.yml:2");
         assertThat(scene.runCli("group", "get", "--job=pay-settle", "-g", "instance=a", "-o", "json")

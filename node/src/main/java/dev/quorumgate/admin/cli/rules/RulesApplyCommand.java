@@ -73,7 +73,7 @@ public final class RulesApplyCommand extends RulesFileCommand {
         }
         printConfirmedResult(
                 sendRules(
-                        file(), request.setDryRun(false).setConfirmOmissions(hasOmissionOrTakeover(preview)), version),
+                        file(), request.setDryRun(false).setConfirmOmissions(preview.getOmissionsCount() > 0), version),
                 text);
         return ExitCode.DONE;
     }

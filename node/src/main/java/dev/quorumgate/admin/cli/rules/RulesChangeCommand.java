@@ -97,11 +97,7 @@ abstract class RulesChangeCommand extends ClusterCommand {
 
     /** Returns whether a script must confirm the change. */
     static boolean needsYesFlag(ApplyRulesReply preview) {
-        return preview.getNeedsConfirmation() || hasOmissionOrTakeover(preview);
-    }
-
-    static boolean hasOmissionOrTakeover(ApplyRulesReply preview) {
-        return preview.getOmissionsCount() > 0 || preview.getTakeoversCount() > 0;
+        return preview.getNeedsConfirmation() || preview.getOmissionsCount() > 0;
     }
 
     /** Prints the rules diff and its effects to stderr, and asks the user whether to apply the change. */

@@ -84,7 +84,7 @@ public final class RulesEditCommand extends RulesChangeCommand {
             return ExitCode.REFUSED;
         }
         ApplyRulesReply reply = sendRules(
-                draft.path(), request.setDryRun(false).setConfirmOmissions(hasOmissionOrTakeover(preview)), version);
+                draft.path(), request.setDryRun(false).setConfirmOmissions(preview.getOmissionsCount() > 0), version);
         draft.markApplied(text);
         if (prompt.isPresent()) {
             printConfirmedResult(reply, text);
