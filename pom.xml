@@ -472,7 +472,7 @@
                 <requireMavenVersion>
                   <!-- The plugin for protobuf refuses Maven 3.6. scripts/maven.sh has the same limits. -->
                   <version>[3.8.6,)</version>
-                  <message>The build needs Maven 3.8.6 or newer. Unpack one from https://maven.apache.org/download.cgi, and put its folder bin first in PATH.</message>
+                  <message>The build needs Maven 3.8.6 or newer. Run ./mvnw instead of mvn.</message>
                 </requireMavenVersion>
                 <requireJavaVersion>
                   <version>[17,)</version>

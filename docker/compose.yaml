@@ -142,7 +142,7 @@ services:
       gateway: {ipv4_address: *balancer-address}
 
   prometheus:
-    image: docker.io/prom/prometheus:v3.13.3
+    image: docker.io/prom/prometheus:v3.13.7
     command:
       # These two are the defaults of the image, which a command replaces.
       - --config.file=/etc/prometheus/prometheus.yml

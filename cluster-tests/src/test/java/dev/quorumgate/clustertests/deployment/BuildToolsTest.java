@@ -13,9 +13,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Goal: the scripts reject an outdated Maven or JDK before the build starts.
+ * Goal: the scripts replace an outdated Maven with that of the wrapper, and reject an outdated JDK before the build.
  *
  * <p>Method: copies of the scripts run in a fake macOS environment ({@link FakeMacOs}). Maven is a stub that prints
  * its version in bold, as Debian's Maven does.
@@ -25,21 +26,35 @@ class BuildToolsTest {
     Path root;
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "3.6.3 | 17.0.15 | needs Maven 3.8.6 or newer, but this is 3.6.3",
-                "3.8.5 | 21      | needs Maven 3.8.6 or newer, but this is 3.8.5",
-                "3.9.9 | 11.0.27 | needs JDK 17 or newer, but Maven uses Java 11",
-            })
-    void rejectsOutdatedMavenOrJdk(String maven, String java, String message) throws Exception {
-        for (String script : List.of("quorumgate build", "test")) {
-            Shell.Result result = runScript(script, maven, java);
+    @ValueSource(strings = {"quorumgate build", "test"})
+    void rejectsOutdatedJdk(String script) throws Exception {
+        Shell.Result result = runScript(script, "3.9.9", "11.0.27");
 
-            assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
-            assertThat(result.output()).contains(message);
-            assertThat(root.resolve("built")).doesNotExist();
-        }
+        assertThat(result.exitCode()).as(result.output()).isEqualTo(1);
+        assertThat(result.output()).contains("needs JDK 17 or newer, but Maven uses Java 11");
+        assertThat(root.resolve("built")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"quorumgate build, 3.6.3", "test, 3.8.5"})
+    void usesWrapperInsteadOfOutdatedMaven(String script, String maven) throws Exception {
+        FakeMacOs.writeScript(root.resolve("mvnw"), "echo 'Maven home: " + root + "/a maven'; echo 'Java version: 21'");
+        FakeMacOs.writeScript(root.resolve("a maven/bin/mvn"), ": >wrapped; exit 1");
+
+        Shell.Result result = runScript(script, maven, "21");
+
+        assertThat(root.resolve("wrapped")).as(result.output()).exists();
+        assertThat(root.resolve("built")).doesNotExist();
+    }
+
+    @Test
+    void reportsWhyWrapperFails() throws Exception {
+        FakeMacOs.writeScript(root.resolve("mvnw"), "echo 'curl: Failed to fetch' >&2; exit 1");
+
+        Shell.Result result = runScript("quorumgate build", "3.6.3", "21");
+
+        assertThat(result.exitCode()).isEqualTo(1);
+        assertThat(result.output()).containsSubsequence("cannot download or start Maven", "curl: Failed to fetch");
     }
 
     @ParameterizedTest
@@ -66,7 +81,7 @@ class BuildToolsTest {
         Map<String, String> environment = new HashMap<>(FakeMacOs.createEnvironment(root.resolve("bin")));
         environment.put("JAVA_HOME", System.getProperty("java.home"));
         environment.put("QUORUMGATE_TEST_LOCK", root + "/lock");
-        String line = "cd \"$0\" && cp -R \"$1/scripts\" . && scripts/" + script;
+        String line = "cd \"$0\" && cp -R \"$1\"/{scripts,docker} . && scripts/" + script;
         return Shell.run(
                 List.of("bash", "-c", line, root.toString(), Build.root().toString()), environment, "");
     }

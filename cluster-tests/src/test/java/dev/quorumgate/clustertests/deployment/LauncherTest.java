@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Goal: a node's data outlives the package directory that it was started from, and its JVM options fit the machine and
  * the user's options.
  *
- * <p>Method: install {@code scripts/launcher} as a package's {@code bin/quorumgate}, with a stub {@code java} that
+ * <p>Method: install {@code docker/package/launcher} as a package's {@code bin/quorumgate}, with a stub {@code java} that
  * prints the storage path or its options.
  */
 @EnabledOnOs(OS.LINUX)
@@ -47,8 +47,8 @@ class LauncherTest {
         parent = directory.toRealPath();
         home = Files.createDirectories(parent.resolve("quorumgate-0.1.0"));
         Files.createDirectories(home.resolve("bin"));
-        Files.copy(Build.root().resolve("scripts/launcher"), home.resolve("bin/quorumgate"));
-        Files.createSymbolicLink(home.resolve("bin/launcher.d"), Build.root().resolve("scripts/launcher.d"));
+        Files.copy(Build.root().resolve("docker/package/launcher"), home.resolve("bin/quorumgate"));
+        Files.createSymbolicLink(home.resolve("bin/launcher.d"), Build.root().resolve("docker/package/launcher.d"));
         Files.createFile(home.resolve("quorumgate-node.jar"));
         Files.createDirectories(home.resolve("lib"));
         Path java = Files.createDirectories(parent.resolve("java/bin")).resolve("java");

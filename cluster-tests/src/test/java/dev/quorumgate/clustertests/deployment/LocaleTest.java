@@ -32,8 +32,8 @@ class LocaleTest {
     void startNode(TestRun run) throws Exception {
         Path home = run.directory("package");
         Path bin = Files.createDirectory(home.resolve("bin"));
-        Files.copy(Build.root().resolve("scripts/launcher"), bin.resolve("quorumgate"));
-        Files.createSymbolicLink(bin.resolve("launcher.d"), Build.root().resolve("scripts/launcher.d"));
+        Files.copy(Build.root().resolve("docker/package/launcher"), bin.resolve("quorumgate"));
+        Files.createSymbolicLink(bin.resolve("launcher.d"), Build.root().resolve("docker/package/launcher.d"));
         Files.createSymbolicLink(home.resolve("quorumgate-node.jar"), Build.nodeJar());
         Files.createSymbolicLink(home.resolve("lib"), Build.nodeJar().resolveSibling("lib"));
         launcher = new ArrayList<>(List.of(

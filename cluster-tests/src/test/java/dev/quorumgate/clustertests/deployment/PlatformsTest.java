@@ -38,19 +38,19 @@ class PlatformsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "quorumgate",
-                "launcher",
-                "cluster",
-                "test",
-                "lock.sh",
-                "maven.sh",
-                "launcher.d/java.sh",
-                "launcher.d/memory.sh",
-                "launcher.d/profile.sh",
-                "launcher.d/archive.sh"
+                "scripts/quorumgate",
+                "scripts/cluster",
+                "scripts/test",
+                "scripts/lock.sh",
+                "scripts/maven.sh",
+                "docker/package/launcher",
+                "docker/package/launcher.d/java.sh",
+                "docker/package/launcher.d/memory.sh",
+                "docker/package/launcher.d/profile.sh",
+                "docker/package/launcher.d/archive.sh"
             })
     void scriptsAvoidSyntaxMissingFromMacOsBash(String script) {
-        assertThat(Build.root().resolve("scripts").resolve(script))
+        assertThat(Build.root().resolve(script))
                 .content()
                 .contains(script.endsWith(".sh") ? "shell=bash" : "((BASH_VERSINFO[0] >= 5)) || set +u")
                 .doesNotContain(
@@ -75,7 +75,7 @@ class PlatformsTest {
         runShell(
                 home,
                 Map.of(),
-                "mkdir -p {node,proto}/src; touch {.,node,proto}/pom.xml; cp -R \"$ROOT/scripts\" .; ln -s scripts/quorumgate q");
+                "mkdir -p {node,proto}/src; touch {.,node,proto}/pom.xml; cp -R \"$ROOT\"/{scripts,docker} .; ln -s scripts/quorumgate q");
 
         String output = runShell(
                 home, FakeMacOs.createEnvironment(bin), "export HOME=$PWD JAVA_HOME=; ./q build & ./q status; wait $!");

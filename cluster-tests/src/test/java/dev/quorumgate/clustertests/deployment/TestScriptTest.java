@@ -110,11 +110,13 @@ class TestScriptTest {
     }
 
     @Test
-    void quickRunReportsMissingMaven() throws Exception {
+    void quickRunUsesWrapperIfMavenIsMissing() throws Exception {
+        writeStub("downloaded/bin/mvn", read("bin/mvn"));
         Files.delete(root.resolve("bin/mvn"));
+        writeStub("mvnw", "echo \"Maven home: $PWD/downloaded\"");
 
-        assertThat(runScript(1)).contains("apt-get install maven");
-        assertThat(root.resolve("calls")).doesNotExist();
+        assertThat(runScript(0)).contains("1 passed");
+        assertThat(read("calls")).hasLineCount(1).contains(" -Pquick-tests");
     }
 
     @Test

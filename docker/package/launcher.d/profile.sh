@@ -6,13 +6,13 @@ c2_nice=10
 
 # Whether this process may use two CPUs. Under a lower quota, C2 takes its time from requests, whatever its priority.
 has_two_cpus() {
-  local folder quota period
+  local directory quota period
   (($(nproc) >= 2)) || return 1
   find_control_groups cpu
-  for folder in "${control_groups[@]}"; do
+  for directory in "${control_groups[@]}"; do
     quota='' period=''
-    [[ ! -r $folder/cpu.max ]] || read -r quota period <"$folder/cpu.max" || true
-    [[ ! -r $folder/cpu.cfs_quota_us ]] || { read -r quota <"$folder/cpu.cfs_quota_us" && read -r period <"$folder/cpu.cfs_period_us"; } || true
+    [[ ! -r $directory/cpu.max ]] || read -r quota period <"$directory/cpu.max" || true
+    [[ ! -r $directory/cpu.cfs_quota_us ]] || { read -r quota <"$directory/cpu.cfs_quota_us" && read -r period <"$directory/cpu.cfs_period_us"; } || true
     [[ ! $quota =~ ^[0-9]+$ ]] || ((quota >= 2 * period)) || return 1
   done
 }

@@ -2,7 +2,7 @@
 # Fits the heap to the memory. It adds to $jvm what the options in $given leave open.
 maxima='-Xmx|MaxHeapSize|MaxRAM|RAMPercentage'
 
-# Sets $control_groups to the folders of this process's control group for a controller, followed by those of its ancestors.
+# Sets $control_groups to the directories of this process's control group for a controller, followed by those of its ancestors.
 find_control_groups() {
   local controllers path
   control_groups=()
@@ -20,13 +20,13 @@ find_control_groups() {
 # Sets $memory to the MiB that this process may use: those of the machine, or the lowest limit of its control groups; 0 if unknown.
 # Sets $is_own if that limit is the one of its own group, and not one that it shares with other groups.
 find_memory() {
-  local folder file limit is_nearest=yes
+  local directory file limit is_nearest=yes
   memory=0 is_own=
   [[ -r /proc/meminfo && -r /proc/self/cgroup ]] && read -r _ memory _ </proc/meminfo || return 0
   memory=$((memory * 1024))
   find_control_groups memory
-  for folder in "${control_groups[@]}"; do
-    for file in "$folder"/memory.{max,limit_in_bytes}; do
+  for directory in "${control_groups[@]}"; do
+    for file in "$directory"/memory.{max,limit_in_bytes}; do
       [[ -r $file ]] && read -r limit <"$file" || continue
       if [[ $limit =~ ^[1-9][0-9]*$ ]] && ((limit < memory)); then
         memory=$limit is_own=$is_nearest

@@ -13,7 +13,7 @@ layout() {
 # new cache. The name for nodes has the checksum of the jar, so they pass on the old one, and "doctor" can say that it is rejected.
 # Fails if the user has decided on caches, because Java 25 does not start with one of these options and a cache of ours.
 find_archive() {
-  local release folder name
+  local release directory name
   [[ ! $given =~ [[:space:]]-(Xshare:|XX:(AOT(Mode|Cache|Configuration)|SharedArchiveFile|SharedClassListFile|DumpLoadedClassList|ArchiveClassesAtExit)) ]] || return 1
   release=$(resolve "$java") && release=${release%/bin/java}/release
   [[ -r $release ]] || return 1
@@ -24,9 +24,9 @@ find_archive() {
     name=cli-$name-$(stat -c %s-%Y "$jar" 2>/dev/null || stat -f %z-%m "$jar")
   fi
   [[ -d $home/cache ]] || mkdir -m 755 "$home/cache" 2>/dev/null || true
-  for folder in "$home/cache" ${CACHE_DIRECTORY:+"$CACHE_DIRECTORY"}; do
-    archive=$folder/${name// /-}
-    [[ ! -r $archive && ! -w $folder ]] || return 0
+  for directory in "$home/cache" ${CACHE_DIRECTORY:+"$CACHE_DIRECTORY"}; do
+    archive=$directory/${name// /-}
+    [[ ! -r $archive && ! -w $directory ]] || return 0
   done
   return 1
 }
@@ -60,18 +60,18 @@ make_archive() {
 portable=-XX:-AOTAdapterCaching
 
 # The endpoints are those of the environment: what an answer needs is loaded too, if there is one.
-train_verb() { make_archive dev.quorumgate.app.Main status "--timeout=$((2 + $1))s"; } # EXTRA_SECONDS
+train_command() { make_archive dev.quorumgate.app.Main status "--timeout=$((2 + $1))s"; } # EXTRA_SECONDS
 
 train_node() { make_archive dev.quorumgate.app.TrainingRun FOLDER "$1"; } # ROUNDS of 2,500 requests
 
 # "quorumgate prepare". Only the optimizing compiler records profiles, and only Java 25 keeps them. Older versions gain too little
 # for the memory that a node's cache takes.
 prepare() {
-  options verb
-  find_archive verb || die "cannot create an AOT cache: $home/cache must be writable, and the JVM options must not name another cache"
+  options command
+  find_archive command || die "cannot create an AOT cache: $home/cache must be writable, and the JVM options must not name another cache"
   [[ -w ${archive%/*} ]] || { say "the caches in $home are kept, because it is not writable"; return 0; }
   say "preparing fast starts of commands"
-  train_verb 120 || die "$failure" # a command that times out on a busy machine may exit before its cache is written
+  train_command 120 || die "$failure" # a command that times out on a busy machine may exit before its cache is written
   ((java_version >= 25)) || [[ ${QUORUMGATE_CLASS_ARCHIVE:-} == true ]] || return 0
   is_batch=yes QUORUMGATE_PROFILE=throughput options node
   find_archive node
@@ -95,7 +95,7 @@ with_archive() {
     return 0
   fi
   if [[ ! -f $archive ]]; then
-    [[ $kind == verb || $is_asked == true ]] || return 0
+    [[ $kind == command || $is_asked == true ]] || return 0
     if [[ $kind == node && $# -gt 0 ]]; then
       [[ $1 != serve ]] || shift
       "$java" "${jvm[@]}" -cp "$(class_path)" dev.quorumgate.app.Main serve --check=addresses "$@" || exit

@@ -2,7 +2,7 @@
 # Finds a Java, and sets $java and $java_version.
 minimum=17
 
-# The feature version of a JDK or JRE, or 0 for another folder. Most have it in a file, and running them takes longer than some commands.
+# The feature version of a JDK or JRE, or 0 for another directory. Most have it in a file, and running them takes longer than some commands.
 version_of() {
   local line release text
   release=$(resolve "$1") && release=${release%/bin/java}/release
