@@ -1,4 +1,4 @@
-/* A preloaded library that sets the wall clock 30 days ahead for each byte in the file CLOCK_AHEAD. */
+/* A preloaded library that sets the wall clock one second ahead for each byte in the file CLOCK_AHEAD. */
 #define _GNU_SOURCE
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -11,7 +11,7 @@ int clock_gettime(clockid_t clock, struct timespec *time) {
     struct stat file;
     int result = syscall(SYS_clock_gettime, clock, time);
     if (result == 0 && clock == CLOCK_REALTIME && path != NULL && stat(path, &file) == 0) {
-        time->tv_sec += file.st_size * 30 * 24 * 3600;
+        time->tv_sec += file.st_size;
     }
     return result;
 }

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** The intended incompatibilities with the previous release. Each has an upgrade step in the changelog. */
+/** The intended incompatibilities with the previous release. Each has an upgrade step. */
 final class IntendedChange {
     /** A ping invented a label value for a misplaced result, and read these keywords as unknown words or as labels. */
     private static final Pattern PING_WITH_CHANGED_RESULT = Pattern.compile("/ping/job/\\w+\\S*("

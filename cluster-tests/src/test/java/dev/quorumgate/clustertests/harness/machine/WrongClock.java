@@ -2,12 +2,13 @@ package dev.quorumgate.clustertests.harness.machine;
 
 import dev.quorumgate.clustertests.harness.TestRun;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.List;
 
-/** Sets the wall clock of running nodes 30 days ahead, with a preloaded library. Needs a C compiler. */
+/** Sets the wall clock of running nodes ahead, with a preloaded library. Needs a C compiler. */
 public final class WrongClock {
     private final Path library;
     private final Path controlFile;
@@ -34,7 +35,14 @@ public final class WrongClock {
 
     /** Sets the clock another 30 days ahead. */
     public void setAhead() throws IOException {
-        Files.write(controlFile, new byte[1], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        advance(Duration.ofDays(30));
+    }
+
+    /** Advances the clock. The library reads the offset from the length of a sparse file, which changes atomically. */
+    public void advance(Duration duration) throws IOException {
+        try (RandomAccessFile file = new RandomAccessFile(controlFile.toFile(), "rw")) {
+            file.setLength(file.length() + duration.toSeconds());
+        }
     }
 
     public void correct() throws IOException {

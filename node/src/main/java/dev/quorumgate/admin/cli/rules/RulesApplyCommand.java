@@ -27,8 +27,7 @@ public final class RulesApplyCommand extends RulesFileCommand {
 
     @Option(
             names = "--yes",
-            description =
-                    "Apply the rules without asking, even if they omit a protection, lock clients out, or change the groups of another file.")
+            description = "Apply the rules without asking, even if they omit a protection or lock clients out.")
     private boolean assumeYes;
 
     @Override

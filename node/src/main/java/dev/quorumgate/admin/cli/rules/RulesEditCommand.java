@@ -25,8 +25,7 @@ import picocli.CommandLine.Option;
 public final class RulesEditCommand extends RulesChangeCommand {
     @Option(
             names = "--yes",
-            description =
-                    "Apply the rules without asking, even if they omit a protection, lock clients out, or change the groups of another file.")
+            description = "Apply the rules without asking, even if they omit a protection or lock clients out.")
     private boolean assumeYes;
 
     @Override
