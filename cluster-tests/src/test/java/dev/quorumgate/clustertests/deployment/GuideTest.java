@@ -158,7 +158,7 @@ class GuideTest {
         new Procedure(machines, runbook("NodeCutOff"), "Mitigation").runRemaining(OPERATOR);
 
         new Procedure(machines, runbook("ClockSkew"), "Diagnosis").runRemaining(OPERATOR);
-        new Procedure(machines, runbook("PushesFail"), "Wrong MTU").runRemaining("host2");
+        new Procedure(machines, "docs/reference/sizing.md", "MTU").runRemaining("host2");
         Procedure fullDisk = new Procedure(machines, runbook("NoSpace"), "Diagnosis");
         fullDisk.runNext(OPERATOR);
         fullDisk.runRemaining("host1");

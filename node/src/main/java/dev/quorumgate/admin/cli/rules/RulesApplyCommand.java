@@ -16,8 +16,8 @@ import picocli.CommandLine.Option;
         description = {
             "Replace all rules of the cluster, and show which groups are affected.",
             "To add or change a single rule, use 'rules edit'.",
-            "Rules that omit the access section or the aggregation of stored totals, that lock clients out, or that change"
-                    + " the groups of another file, need --yes; without it, nothing changes, and the exit code is 6.",
+            "Rules that omit the access section or the aggregation of stored totals, or that lock clients out,"
+                    + " need --yes; without it, nothing changes, and the exit code is 6.",
             "In an interactive terminal, the command asks about omissions instead, and before it stops aggregating"
                     + " stored totals or expires stored metrics."
         })
