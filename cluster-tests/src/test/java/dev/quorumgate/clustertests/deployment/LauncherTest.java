@@ -25,8 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Goal: a node's data outlives the package directory that it was started from, and its JVM options fit the machine and
  * the user's options.
  *
- * <p>Method: install {@code docker/package/launcher} as a package's {@code bin/quorumgate}, with a stub {@code java} that
- * prints the storage path or its options.
+ * <p>Method: install {@code docker/package/launcher} as a package's {@code bin/quorumgate}, with a stub {@code java}
+ * that prints the storage path or its options.
  */
 @EnabledOnOs(OS.LINUX)
 class LauncherTest {

@@ -542,6 +542,14 @@ public final class EntryFormat {
         return number >= LogFormat.FAIR_SHARES;
     }
 
+    /**
+     * Returns whether every batch is recorded, so that no retry is applied twice. Older entries record batches only while a
+     * rule aggregates.
+     */
+    public boolean recordsAllBatches() {
+        return number >= LogFormat.FAIR_SHARES;
+    }
+
     /** Returns a reason as this format stores it. Older entries store only its text. */
     public Reason toStored(Reason reason) {
         return number >= LogFormat.FAIR_SHARES ? reason : reason.untyped();

@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The outcomes of each node's most recent batches, kept to deduplicate retries while any rule aggregates pushes. A node
+ * The outcomes of each node's most recent batches, kept to deduplicate retries. A node
  * retries a batch if it gets no response. The leader's in-memory cache usually detects the retry, but not after a
  * restart or a snapshot. The limits are part of the log format. Immutable.
  */
 public final class AppliedBatches {
     static final AppliedBatches EMPTY = new AppliedBatches(SortedTree.empty(CodePointOrder.INSTANCE), 0);
 
-    /** The number of batches tracked per node process. An older batch is not applied, and its clients get 504. */
+    /** The number of batches tracked per node process. */
     public static final int CALLS_MAX = 64;
 
     public static final int PROPOSERS_MAX = 32;
@@ -61,17 +61,19 @@ public final class AppliedBatches {
     }
 
     /**
-     * Returns the outcomes for a batch that was already applied or is too old to deduplicate, or empty if the batch is
-     * new.
+     * Returns the outcomes for a batch that was already applied, or empty if the batch is to be applied.
+     *
+     * @param rejectsOld whether a batch that is older than all tracked ones gets 504. The leader's cache has not found
+     *     it, so it is almost certainly new, but a total must never take that risk
      */
-    public Optional<List<Outcome>> outcomesOf(Batch.Origin origin) {
+    public Optional<List<Outcome>> outcomesOf(Batch.Origin origin, boolean rejectsOld) {
         List<AppliedBatch> calls = batchesOf(origin);
         for (AppliedBatch call : calls) {
             if (call.id == origin.callId() && call.outcomes.size() == origin.commandCount()) {
                 return Optional.of(call.outcomes);
             }
         }
-        return calls.size() == CALLS_MAX && origin.callId() < calls.get(0).id
+        return rejectsOld && calls.size() == CALLS_MAX && origin.callId() < calls.get(0).id
                 ? Optional.of(Collections.nCopies(origin.commandCount(), new Outcome.RetryTooLate()))
                 : Optional.empty();
     }

@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests that a retried batch, or a push with a repeated idempotency key, is applied only once, even after a restart,
@@ -28,6 +30,7 @@ class ExactlyOnceTest {
     private static final GroupingKey KEY = TestPushes.key("a");
     private static final Command ADD = TestRules.put(KEY, "# TYPE c counter\nc 1\n");
 
+    private int format = LogFormat.RULES;
     private StateView view = CommandExecutor.dryRun(
                     StateView.EMPTY, TestRules.set("rules: [{match: '{}', aggregate: true}]"))
             .next();
@@ -40,6 +43,32 @@ class ExactlyOnceTest {
         view = TestStateViews.rebuild(view);
 
         assertThat(applyBatch("n1", 1, batch)).isEqualTo(first);
+        assertThat(total()).isEqualTo(2);
+    }
+
+    @ParameterizedTest(name = "format {0}")
+    @CsvSource({"13, 1", "14, 2"})
+    void retriedBatchDoesNotOverwriteNewerPushFromFormat14(int logFormat, double value) {
+        view = StateView.EMPTY;
+        format = logFormat;
+        applyBatch("n1", 1, ADD);
+        applyBatch("n2", 1, TestRules.put(KEY, "# TYPE c counter\nc 2\n"));
+        view = TestStateViews.rebuild(view);
+
+        assertThat(applyBatch("n1", 1, ADD)).containsExactly(Outcome.ACCEPTED);
+        assertThat(total()).isEqualTo(value);
+    }
+
+    @Test
+    void appliesOvertakenBatchWithoutAggregation() {
+        view = StateView.EMPTY;
+        format = LogFormat.NEWEST;
+        for (int call = 2; call <= AppliedBatches.CALLS_MAX + 2; call++) {
+            applyBatch("n1", call, ADD);
+        }
+
+        assertThat(applyBatch("n1", 1, TestRules.put(KEY, "# TYPE c counter\nc 2\n")))
+                .containsExactly(Outcome.ACCEPTED);
         assertThat(total()).isEqualTo(2);
     }
 
@@ -102,7 +131,7 @@ class ExactlyOnceTest {
                         view.position().appliedIndex() + 1,
                         1,
                         List.of(commands),
-                        LogFormat.RULES,
+                        format,
                         OptionalLong.empty(),
                         TableQuota.UNLIMITED,
                         List.of(new Batch.Origin(proposer, call, commands.length))));

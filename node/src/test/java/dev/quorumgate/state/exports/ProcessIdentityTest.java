@@ -308,7 +308,11 @@ class ProcessIdentityTest {
         List<Outcome> outcomes = List.of(new Outcome.Exported(
                 RefusedPoints.NONE, Outcome.Cause.LIMIT, 0, List.of(new Warning(Warning.Kind.FELL, "rows"))));
 
-        assertThat(StateView.EMPTY.history().batches().with(origin, outcomes, 1).outcomesOf(origin))
+        assertThat(StateView.EMPTY
+                        .history()
+                        .batches()
+                        .with(origin, outcomes, 1)
+                        .outcomesOf(origin, /* rejectsOld= */ true))
                 .contains(outcomes);
     }
 }
