@@ -8,7 +8,7 @@ find_maven() {
   if ! text=$(mvn -B --version 2>/dev/null) ||
     { [[ $text =~ $maven ]] && ((BASH_REMATCH[1] * 1000000 + BASH_REMATCH[2] * 1000 + BASH_REMATCH[3] < 3008006)); }; then
     text=$("${BASH_SOURCE[0]%/*}/../mvnw" -B --version 2>&1) && [[ $text =~ $location ]] ||
-      stop_build "mvnw cannot download or start Maven; install a JDK, and without a network also Maven 3.8.6 or newer:"$'\n'"$text"
+      stop_build "mvnw cannot download or start Maven; install a JDK and Maven 3.8.6 or newer (macOS: brew install maven):"$'\n'"$text"
     export PATH=${BASH_REMATCH[1]}/bin:$PATH
     hash -r
   fi

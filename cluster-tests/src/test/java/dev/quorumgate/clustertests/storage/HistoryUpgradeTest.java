@@ -1,6 +1,7 @@
 package dev.quorumgate.clustertests.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.within;
 
 import dev.quorumgate.clustertests.harness.Await;
 import dev.quorumgate.clustertests.harness.ClusterNode;
@@ -78,15 +79,19 @@ class HistoryUpgradeTest {
         assertThat(cluster.awaitEqualStates().text()).isEqualTo(values);
         assertThat(readJobSeries(upgraded.gateway())).isEqualTo(applyUpgradeSteps(jobSeries));
 
-        for (int day = ManualJobs.DAYS; day < ManualJobs.DAYS + 3; day++) {
-            clock.advance(day == ManualJobs.DAYS ? DAY.minusHours(6) : DAY);
+        // No job runs for two days, so the stored schedules of healthy checks show too.
+        clock.advance(DAY.multipliedBy(2));
+        awaitClusterTime(upgraded, firstDay.plus(DAY.multipliedBy(ManualJobs.DAYS + 1)));
+        assertSameSeries(upgraded, unchanged);
+        assertThat(readJobSeries(upgraded.gateway()).keySet())
+                .anyMatch(series -> series.startsWith(PROBLEMS) && series.contains("\"cleanup\""));
+        for (int day = ManualJobs.DAYS + 2; day < ManualJobs.DAYS + 5; day++) {
+            clock.advance(day == ManualJobs.DAYS + 2 ? DAY.minusHours(6) : DAY);
             awaitClusterTime(upgraded, firstDay.plus(DAY.multipliedBy(day)));
             upgraded.runDay(day);
             unchanged.runDay(day);
             awaitExpiry(upgraded, unchanged);
-            assertThat(maskTimes(readJobSeries(upgraded.gateway())))
-                    .isEqualTo(maskTimes(applyUpgradeSteps(readJobSeries(unchanged.gateway()))));
-            assertThat(maskTimes(readValues(upgraded))).isEqualTo(maskTimes(readValues(unchanged)));
+            assertSameSeries(upgraded, unchanged);
         }
         cluster.cli().runChecked("verify");
     }
@@ -123,12 +128,18 @@ class HistoryUpgradeTest {
         return Exposition.parse(jobs.gateway().scrapePushed().text()).samples();
     }
 
-    /** The two installations get each request at slightly different times. */
-    private static Map<String, Double> maskTimes(Map<String, Double> samples) {
-        Map<String, Double> masked = new TreeMap<>(samples);
-        masked.replaceAll((series, value) -> series.contains("_seconds{") ? Math.signum(value) : value);
-        masked.keySet().removeIf(series -> series.contains("job=\"clock\""));
-        return masked;
+    private static void assertSameSeries(ManualJobs upgraded, ManualJobs unchanged) throws Exception {
+        Map<String, Double> actual = new TreeMap<>(readValues(upgraded));
+        actual.putAll(readJobSeries(upgraded.gateway()));
+        actual.keySet().removeIf(series -> series.contains("job=\"clock\""));
+        Map<String, Double> expected = new TreeMap<>(readValues(unchanged));
+        expected.putAll(applyUpgradeSteps(readJobSeries(unchanged.gateway())));
+
+        assertThat(actual.keySet()).containsExactlyElementsOf(expected.keySet());
+        // The two installations get each request at slightly different times.
+        expected.forEach((series, value) -> assertThat(actual.get(series))
+                .as(series)
+                .isCloseTo(value, within(series.contains("_seconds{") ? 120.0 : 0.0)));
     }
 
     private static void awaitExpiry(ManualJobs... installations) {

@@ -43,7 +43,7 @@ record ManualJobs(TestCluster cluster, Instant firstDay) {
 
     /** Reports the runs of a day. The first day is 0. */
     void runDay(int day) throws Exception {
-        ping("/job/backup/" + (day == 5 || day == DAYS + 1 ? 2 : 0) + "?expected_every=1d");
+        ping("/job/backup/" + (day == 5 || day == DAYS + 3 ? 2 : 0) + "?expected_every=1d");
         dump(day, "db-1", 0);
         dump(day, "db-2", day == DAYS - 2 || day == DAYS - 1 ? 113 : 0);
         ping("/job/nightly/" + (day == DAYS - 1 ? "cancelled" : "success") + "?expected_every=1d");

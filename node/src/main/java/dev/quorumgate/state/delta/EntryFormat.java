@@ -543,7 +543,7 @@ public final class EntryFormat {
     }
 
     /**
-     * Returns whether every batch is recorded, so that no retry is applied twice. Older entries record batches only while a
+     * Returns whether every batch is recorded, so that its retry is recognized after a restart. Older entries record batches only while a
      * rule aggregates.
      */
     public boolean recordsAllBatches() {

@@ -6,6 +6,7 @@ import dev.quorumgate.common.tree.SortedTree;
 import dev.quorumgate.metrics.model.Hash64;
 import dev.quorumgate.metrics.model.RefusedPoints;
 import dev.quorumgate.state.command.Batch;
+import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -112,12 +113,13 @@ public final class AppliedBatches {
     }
 
     /**
-     * Truncates or drops the rejection reasons. A batch may have hundreds of long reasons, which are rarely needed
+     * Truncates or drops the rejection reasons and warnings. A batch may have hundreds of long ones, which are rarely needed
      * again.
      */
     private static List<Outcome> truncateReasons(List<Outcome> outcomes) {
         List<Outcome> kept = new ArrayList<>(outcomes);
         int reasons = 0;
+        int notices = 0;
         for (int i = 0; i < kept.size(); i++) {
             if (kept.get(i) instanceof Outcome.Rejected rejected) {
                 kept.set(
@@ -134,6 +136,15 @@ public final class AppliedBatches {
                                 exported.cause(),
                                 exported.evictedSenderPoints(),
                                 List.of()));
+            } else if (kept.get(i) instanceof Outcome.Exported exported
+                    && !exported.warnings().isEmpty()
+                    && notices++ >= REASONS_MAX) {
+                kept.set(
+                        i,
+                        new Outcome.Exported(
+                                exported.refused(), exported.cause(), exported.evictedSenderPoints(), List.of()));
+            } else if (Hint.isPresentIn(Hint.MetricNotice.class, kept.get(i)) && notices++ >= REASONS_MAX) {
+                kept.set(i, Outcome.ACCEPTED);
             }
         }
         return List.copyOf(kept);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.command.Command;
+import dev.quorumgate.state.command.Hint;
 import dev.quorumgate.state.command.LogFormat;
 import dev.quorumgate.state.command.Outcome;
 import dev.quorumgate.state.command.TableQuota;
@@ -14,6 +15,7 @@ import dev.quorumgate.state.view.StateView;
 import dev.quorumgate.state.view.TestStateViews;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -81,6 +83,17 @@ class ExactlyOnceTest {
         assertThat(applyBatch("n1", 2, ADD)).containsExactly(new Outcome.RetryTooLate());
         assertThat(applyBatch("n1", 9, ADD)).as("overtaken, but new").containsExactly(Outcome.ACCEPTED);
         assertThat(total()).isEqualTo(AppliedBatches.CALLS_MAX + 2);
+    }
+
+    @Test
+    void keepsOnlyFirstNoticesOfBatch() {
+        Outcome notice = new Outcome.Accepted(0, Optional.of(new Hint.MetricNotice("unknown parameter")));
+        Batch.Origin origin = new Batch.Origin("n1", 1, 6);
+
+        AppliedBatches batches = view.history().batches().with(origin, Collections.nCopies(6, notice), 1);
+
+        assertThat(batches.outcomesOf(origin, /* rejectsOld= */ true))
+                .contains(List.of(notice, notice, notice, notice, Outcome.ACCEPTED, Outcome.ACCEPTED));
     }
 
     @Test
