@@ -182,7 +182,7 @@ public final class SampleJobs {
 
     private void push(int hoursAgo, String job, String instance, String text) throws Exception {
         List<PushedFamily> families =
-                PushBody.of(text.getBytes(StandardCharsets.UTF_8)).parse("", NameRules.LEGACY);
+                PushBody.of(text.getBytes(StandardCharsets.UTF_8)).parse("", NameRules.LEGACY, size -> {});
         Command push = PushCommands.buildCommand(
                 GroupingKey.of(Map.of("job", job, "instance", instance)),
                 families,

@@ -14,6 +14,7 @@ import dev.quorumgate.clustertests.harness.NodeProcess;
 import dev.quorumgate.clustertests.harness.Response;
 import dev.quorumgate.clustertests.harness.TestCluster;
 import dev.quorumgate.clustertests.harness.TestRun;
+import dev.quorumgate.clustertests.harness.machine.SmallDisk;
 import dev.quorumgate.clustertests.history.PushLoad;
 import dev.quorumgate.clustertests.history.Scenario;
 import java.nio.file.Files;
@@ -249,6 +250,38 @@ class RecoverTest {
         return cli.runChecked(Stream.of(List.of("recover", "plan", "-o", format), directories)
                 .flatMap(List::stream)
                 .toArray(String[]::new));
+    }
+
+    /** A container's volume cannot be renamed, so the recovery must swap its contents. */
+    @Test
+    void recoversDataDirectoryThatIsMountPoint(TestRun run) throws Exception {
+        TestCluster cluster =
+                run.cluster().nodes(1).flags("--storage.reserve=24MiB").build();
+        ClusterNode node = cluster.node("n1");
+        SmallDisk.mountFor(run, node, 256);
+        node.start();
+        TestCluster.awaitReady(node);
+        assertThat(node.gateway().push("/job/a", "m 1\n").status()).isEqualTo(200);
+        String stored = node.gateway().scrapePushed().text();
+        node.kill();
+
+        String directory = node.storage().toString();
+        String id = cluster.cli()
+                .runChecked("recover", "plan", directory, "-o", "json")
+                .json()
+                .get("cluster_id")
+                .getAsString();
+        JsonObject report = cluster.cli()
+                .runChecked("recover", "apply", directory, "--force", id, "--yes", "-o", "json")
+                .json();
+        node.start();
+        TestCluster.awaitReady(node);
+
+        assertThat(Path.of(report.get("copy").getAsString()))
+                .hasParent(node.storage())
+                .isNotEmptyDirectory();
+        assertThat(node.gateway().scrapePushed().text()).isEqualTo(stored);
+        assertThat(node.gateway().push("/job/b", "m 2\n").status()).isEqualTo(200);
     }
 
     /** Kills all nodes under load, and deletes the data directories of n1 and n2. */

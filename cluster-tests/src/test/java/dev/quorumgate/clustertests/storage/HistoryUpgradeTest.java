@@ -146,7 +146,8 @@ class HistoryUpgradeTest {
         for (ManualJobs jobs : installations) {
             Await.untilAsserted(
                     "the groups with a TTL have expired",
-                    () -> assertThat(jobs.gateway().scrapePushed().text()).doesNotContain("job=\"report\"", "archived_bytes"));
+                    () -> assertThat(jobs.gateway().scrapePushed().text())
+                            .doesNotContain("job=\"report\"", "archived_bytes"));
         }
     }
 

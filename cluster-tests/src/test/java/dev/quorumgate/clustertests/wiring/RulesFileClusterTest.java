@@ -79,6 +79,10 @@ class RulesFileClusterTest {
         // The leader is the only member with the old file, and then fails and returns with it.
         cli.runChecked("leader", "transfer", n3);
         write("n1", NEW);
+        Await.untilAsserted(
+                "the page names the member with another file",
+                () -> assertThat(n3.gateway().get("/rules").text())
+                        .contains("The rules file of n1 is invalid, or differs"));
         Nodes.push(n1, "/job/sum", INCREMENT);
         write("n2", NEW);
         Await.until("the new rules apply", () -> versionOf(cli) == 2);

@@ -59,14 +59,10 @@ public final class JobList {
     }
 
     /**
-     * Creates a list with failing and overdue jobs first, scanning each group once.
+     * Creates a list, scanning each group once.
      *
      * @param nameFilter selects jobs by name
      */
-    public static JobList of(JobEvaluator evaluator, Predicate<String> nameFilter) {
-        return of(evaluator, nameFilter, JobOrder.PROBLEMS_FIRST);
-    }
-
     public static JobList of(JobEvaluator evaluator, Predicate<String> nameFilter, JobOrder jobOrder) {
         return of(evaluator, new Filter(Optional.empty(), nameFilter), jobOrder);
     }

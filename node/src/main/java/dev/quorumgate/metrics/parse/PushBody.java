@@ -127,11 +127,6 @@ public final class PushBody {
         }
     }
 
-    /** Parses the body into metric families without a memory limit. */
-    public List<PushedFamily> parse(String contentType, NameRules rules) throws MalformedPushException {
-        return parse(contentType, rules, bytes -> {});
-    }
-
     private List<PushedFamily> parseText(boolean claimsOpenMetrics, NameRules rules, ParserMemory memory)
             throws MalformedPushException {
         convertMacLineEndings();

@@ -466,11 +466,6 @@ public sealed interface Command {
             this(keys, List.of(), checked, limits);
         }
 
-        /** Creates a restore command with the same consistency checks and limits as this node's pushes. */
-        public static Restore of(List<GroupingKey> keys, PushPolicy rules) {
-            return new Restore(keys, rules.checked(), rules.storeLimits());
-        }
-
         @Override
         public Command chunk(int from, int to, OptionalLong id) {
             return new Restore(

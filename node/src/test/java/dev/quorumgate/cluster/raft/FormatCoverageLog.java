@@ -238,7 +238,7 @@ final class FormatCoverageLog {
     }
 
     private static PushedFamily[] parseFamilies(String contentType, byte[] body) throws Exception {
-        return PushBody.of(body).parse(contentType, NameRules.UTF8).toArray(PushedFamily[]::new);
+        return PushBody.of(body).parse(contentType, NameRules.UTF8, size -> {}).toArray(PushedFamily[]::new);
     }
 
     private static byte[] bodyWithAllTypes() throws IOException {

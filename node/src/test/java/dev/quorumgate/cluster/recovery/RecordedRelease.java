@@ -8,6 +8,7 @@ import dev.quorumgate.cluster.raft.logfile.OfflineRaftStorage;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.TestJobs;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.gateway.scrape.Compression;
 import dev.quorumgate.gateway.scrape.Scrape;
 import dev.quorumgate.gateway.scrape.ScrapeCache;
@@ -116,7 +117,7 @@ record RecordedRelease(Path directory) {
     private static Map<String, JsonNode> evaluateJobs(StateView view) throws IOException {
         Instant now = Instant.ofEpochSecond(0, view.position().timeNanos());
         Map<String, JsonNode> jobs = new TreeMap<>();
-        for (Job job : JobList.of(TestJobs.evaluator(view, Permissions.ALL, now), name -> true)
+        for (Job job : JobList.of(TestJobs.evaluator(view, Permissions.ALL, now), name -> true, JobOrder.PROBLEMS_FIRST)
                 .page(0, Integer.MAX_VALUE)) {
             ByteArrayOutputStream json = new ByteArrayOutputStream();
             JobsV2.buildJobEntry(job).writeTo(json);

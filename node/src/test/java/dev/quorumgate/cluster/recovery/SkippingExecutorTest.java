@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.CommandExecutor;
+import dev.quorumgate.state.apply.RandomLog;
 import dev.quorumgate.state.apply.StateTransition;
 import dev.quorumgate.state.apply.TestRules;
 import dev.quorumgate.state.command.Batch;
@@ -17,6 +18,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
@@ -94,6 +97,24 @@ class SkippingExecutorTest {
 
         assertThat(overflowing.apply(StateView.EMPTY, log).hasJob("good")).isTrue();
         assertThatThrownBy(() -> tooSmall.apply(StateView.EMPTY, log)).isInstanceOf(OutOfMemoryError.class);
+    }
+
+    /** The report of a recovery must not fail on the command that it describes. */
+    @Test
+    void namesSkippedCommandsAfterTheirFieldsInTheLog() {
+        Set<String> kinds = new TreeSet<>();
+        for (int seed = 0; seed < 20; seed++) {
+            for (Batch batch : new RandomLog(seed, 30).generateWithRestores(20)) {
+                batch.commands()
+                        .forEach(command -> kinds.add(SkippedCommand.of(batch, command, new IllegalStateException())
+                                .kind()));
+            }
+        }
+
+        assertThat(kinds)
+                .contains("push", "delete", "restore")
+                .allMatch(
+                        kind -> dev.quorumgate.proto.log.Command.getDescriptor().findFieldByName(kind) != null);
     }
 
     @Test

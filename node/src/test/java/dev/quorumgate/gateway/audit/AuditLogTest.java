@@ -60,7 +60,7 @@ class AuditLogTest {
 
     @Test
     void logsCompletedStepsOfInterruptedRestore() {
-        Command restore = Command.Restore.of(
+        Command restore = TestPushes.restore(
                 IntStream.range(0, 1200).mapToObj(i -> TestPushes.key("j" + i)).toList(), PushPolicy.CHECKED);
 
         CompletableFuture<Outcome> outcome = appendWithStepOutcomes(

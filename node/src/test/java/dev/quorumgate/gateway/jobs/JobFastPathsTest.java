@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.metrics.model.GroupingKey;
 import dev.quorumgate.state.apply.TestPushes;
@@ -94,7 +95,7 @@ class JobFastPathsTest {
                 .containsExactlyInAnyOrderElementsOf(JobAlert.of(full).stream()
                         .map(alert -> alert.at(evaluator.now()))
                         .toList());
-        assertThat(JobList.of(evaluator, any -> true).count(full.state()))
+        assertThat(JobList.of(evaluator, any -> true, JobOrder.PROBLEMS_FIRST).count(full.state()))
                 .as(description)
                 .isEqualTo(full.jobExists() ? 1 : 0);
     }

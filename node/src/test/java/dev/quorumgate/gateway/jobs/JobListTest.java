@@ -3,6 +3,7 @@ package dev.quorumgate.gateway.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.state.apply.TestPushes;
 import dev.quorumgate.state.apply.TestReplica;
 import dev.quorumgate.state.command.Command;
@@ -21,7 +22,8 @@ class JobListTest {
                 .toList();
         StateView view = TestReplica.viewWith(pushes);
 
-        JobList jobs = JobList.of(TestJobs.evaluator(view, Permissions.ALL, Instant.EPOCH), any -> true);
+        JobList jobs = JobList.of(
+                TestJobs.evaluator(view, Permissions.ALL, Instant.EPOCH), any -> true, JobOrder.PROBLEMS_FIRST);
 
         assertThat(jobs.size()).isEqualTo(21_000);
         assertThat(jobs.page(9_999, 2)).extracting(Job::name).containsExactly("j109999", "j110000");

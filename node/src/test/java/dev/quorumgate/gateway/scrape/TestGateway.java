@@ -32,7 +32,7 @@ final class TestGateway {
     TestGateway push(GroupingKey key, String contentType, byte[] body) throws IOException {
         try {
             PushBody pushBody = PushBody.of(body);
-            List<PushedFamily> families = pushBody.parse(contentType, NameRules.UTF8);
+            List<PushedFamily> families = pushBody.parse(contentType, NameRules.UTF8, size -> {});
             apply(TestPushes.put(key, families.toArray(PushedFamily[]::new)));
             return this;
         } catch (MalformedPushException e) {

@@ -7,6 +7,7 @@ import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.JobProblems;
 import dev.quorumgate.gateway.jobs.TestJobs;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.gateway.rules.InvalidRulesException;
 import dev.quorumgate.gateway.rules.JobSettingsParser;
 import dev.quorumgate.gateway.rules.RuleWarnings;
@@ -305,7 +306,10 @@ class JobSettingsTest {
                         "host:1"))
                 .toList());
 
-        assertThat(JobList.of(TestJobs.evaluator(replica.view(), Permissions.ALL, Instant.now()), any -> true)
+        assertThat(JobList.of(
+                                TestJobs.evaluator(replica.view(), Permissions.ALL, Instant.now()),
+                                any -> true,
+                                JobOrder.PROBLEMS_FIRST)
                         .count(Job.State.OVERDUE))
                 .isEqualTo(21_000);
         assertThat(TestJobs.problems(replica.view(), Instant.now()).alerts()).hasSize(JobProblems.ALERTS_MAX);

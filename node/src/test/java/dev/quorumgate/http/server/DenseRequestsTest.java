@@ -34,7 +34,7 @@ class DenseRequestsTest {
         return Stream.of(
                 parser("Accept", () -> ExpositionFormat.negotiate(list)),
                 parser("Accept-Encoding", () -> AcceptEncoding.negotiate(list)),
-                parser("Content-Type", () -> PushBody.of(new byte[0]).parse(type, NameRules.LEGACY)),
+                parser("Content-Type", () -> PushBody.of(new byte[0]).parse(type, NameRules.LEGACY, size -> {})),
                 parser("query", () -> QueryString.parse(query)),
                 parser("path", () -> GroupingKeyPath.parse(path, "/metrics", NameRules.LEGACY)));
     }

@@ -245,7 +245,7 @@ class WebConfigReaderTest {
         assertThatThrownBy(() -> WebConfigFile.open(Optional.of(file)))
                 .isInstanceOfSatisfying(
                         InvalidWebConfigException.class,
-                        e -> assertThat(e.errors())
+                        e -> assertThat(String.valueOf(e.getMessage()).lines())
                                 .containsExactly(
                                         file + ":2:14: file '" + directory.resolve("a") + "' does not exist",
                                         file + ":3:13: file '" + directory.resolve("b")

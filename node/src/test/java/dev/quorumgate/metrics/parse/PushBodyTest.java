@@ -60,7 +60,7 @@ class PushBodyTest {
         byte[] body = ProtobufParserTest.encodeDelimited(
                 List.of(ProtobufParserTest.family("g", MetricType.GAUGE, ProtobufParserTest.gauge(1))));
 
-        assertThat(FamilyFormatter.toLines(decode(body, "").parse(contentType, NameRules.LEGACY)))
+        assertThat(FamilyFormatter.toLines(decode(body, "").parse(contentType, NameRules.LEGACY, size -> {})))
                 .containsExactly("gauge g{} 1");
     }
 
@@ -68,11 +68,12 @@ class PushBodyTest {
     void errorHintsAtUnknownEncodingOrIncompleteContentType() throws Exception {
         byte[] zstd = {0x28, (byte) 0xB5, 0x2F, (byte) 0xFD, 0x04};
 
-        assertThatThrownBy(() -> decode(zstd, "zstd").parse("", NameRules.LEGACY))
+        assertThatThrownBy(() -> decode(zstd, "zstd").parse("", NameRules.LEGACY, size -> {}))
                 .hasMessageEndingWith("\n" + ErrorHints.UNKNOWN_ENCODING);
-        assertThatThrownBy(() -> decode(zstd, "identity").parse("", NameRules.LEGACY))
+        assertThatThrownBy(() -> decode(zstd, "identity").parse("", NameRules.LEGACY, size -> {}))
                 .hasMessageNotContaining("Content-Encoding");
-        assertThatThrownBy(() -> decode(zstd, "").parse("application/vnd.google.protobuf", NameRules.LEGACY))
+        assertThatThrownBy(
+                        () -> decode(zstd, "").parse("application/vnd.google.protobuf", NameRules.LEGACY, size -> {}))
                 .hasMessageEndingWith("\n" + ErrorHints.PROTOBUF_CONTENT_TYPE);
     }
 
@@ -88,7 +89,7 @@ class PushBodyTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("textEncodings")
     void parsesTextWithBomUtf16OrCarriageReturns(String name, byte[] body) throws Exception {
-        assertThat(FamilyFormatter.toLines(decode(body, "").parse("text/plain", NameRules.LEGACY)))
+        assertThat(FamilyFormatter.toLines(decode(body, "").parse("text/plain", NameRules.LEGACY, size -> {})))
                 .containsExactly("gauge m{a=\"é\"} 1");
     }
 
@@ -97,7 +98,7 @@ class PushBodyTest {
     void rejectsUtf16WithoutByteOrderMark(String charset) {
         byte[] body = "# TYPE m gauge\nm 1\n".getBytes(Charset.forName(charset));
 
-        assertThatThrownBy(() -> decode(body, "").parse("", NameRules.LEGACY))
+        assertThatThrownBy(() -> decode(body, "").parse("", NameRules.LEGACY, size -> {}))
                 .hasMessageStartingWith("the body looks like UTF-16 without a byte order mark");
     }
 
@@ -106,7 +107,7 @@ class PushBodyTest {
     void parsesOpenMetricsWithByteOrderMark(String charset) throws Exception {
         byte[] body = "\uFEFF# TYPE m counter\r\nm_total 1\r\n# EOF\r\n".getBytes(Charset.forName(charset));
 
-        assertThat(FamilyFormatter.toLines(decode(body, "").parse("", NameRules.LEGACY)))
+        assertThat(FamilyFormatter.toLines(decode(body, "").parse("", NameRules.LEGACY, size -> {})))
                 .containsExactly("counter m_total{} 1");
     }
 
@@ -115,7 +116,7 @@ class PushBodyTest {
     void errorOmitsByteOrderMark(String charset) {
         byte[] body = "\uFEFFa,b\r\n".getBytes(Charset.forName(charset));
 
-        assertThatThrownBy(() -> decode(body, "").parse("", NameRules.LEGACY))
+        assertThatThrownBy(() -> decode(body, "").parse("", NameRules.LEGACY, size -> {}))
                 .hasMessageContaining("line 1, column 2: a,b");
     }
 
@@ -125,7 +126,7 @@ class PushBodyTest {
         body[body.length - 2] = 0;
         body[body.length - 1] = (byte) 0xD8;
 
-        assertThatThrownBy(() -> decode(body, "").parse("", NameRules.LEGACY))
+        assertThatThrownBy(() -> decode(body, "").parse("", NameRules.LEGACY, size -> {}))
                 .hasMessageStartingWith("the body starts as UTF-16 and continues in another encoding");
     }
 
@@ -155,7 +156,7 @@ class PushBodyTest {
     @ParameterizedTest(name = "Content-Type: {0}")
     @MethodSource("nonProtobufTypes")
     void parsesNonProtobufContentTypesAsText(String contentType) throws Exception {
-        assertThat(FamilyFormatter.toLines(decode(bytes(TEXT), "").parse(contentType, NameRules.LEGACY)))
+        assertThat(FamilyFormatter.toLines(decode(bytes(TEXT), "").parse(contentType, NameRules.LEGACY, size -> {})))
                 .containsExactly("untyped m{} 1");
     }
 
@@ -190,13 +191,15 @@ class PushBodyTest {
     void decodesBodyByContentEncoding(String name, String encoding, byte[] body) throws Exception {
         PushBody decoded = decode(body, encoding);
 
-        assertThat(FamilyFormatter.toLines(decoded.parse("", NameRules.LEGACY))).containsExactly("untyped m{} 1");
+        assertThat(FamilyFormatter.toLines(decoded.parse("", NameRules.LEGACY, size -> {})))
+                .containsExactly("untyped m{} 1");
         assertThat(decoded.length()).isEqualTo(TEXT.length());
     }
 
     @Test
     void acceptsAnEmptySnappyBody() throws Exception {
-        assertThat(decode(new byte[0], "snappy").parse("", NameRules.LEGACY)).isEmpty();
+        assertThat(decode(new byte[0], "snappy").parse("", NameRules.LEGACY, size -> {}))
+                .isEmpty();
     }
 
     static Stream<Arguments> corruptBodies() throws IOException {

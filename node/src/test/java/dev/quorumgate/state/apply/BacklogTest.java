@@ -79,7 +79,7 @@ class BacklogTest {
         assertThat(deletions).hasSize(1);
 
         replica.runBetweenEntries(step -> {});
-        assertThat(replica.run(Command.Restore.of(allKeys().subList(0, GROUPS - 2), PushPolicy.CHECKED)))
+        assertThat(replica.run(TestPushes.restore(allKeys().subList(0, GROUPS - 2), PushPolicy.CHECKED)))
                 .isEqualTo(new Outcome.Restored(GROUPS - 2, 0, Reason.NONE));
     }
 

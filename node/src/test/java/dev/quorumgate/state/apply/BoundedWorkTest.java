@@ -113,7 +113,7 @@ class BoundedWorkTest {
                         castToPushes(groupPushes(1000, i -> key("many", "i", "i" + i), gaugeFamilies("n", 50))))));
         replica.run(new Command.Delete(key("names")));
 
-        assertThat(replica.run(Command.Restore.of(List.of(key("names")), PushPolicy.CHECKED)))
+        assertThat(replica.run(TestPushes.restore(List.of(key("names")), PushPolicy.CHECKED)))
                 .isEqualTo(new Outcome.Restored(1, 0, Reason.NONE));
     }
 
@@ -142,7 +142,7 @@ class BoundedWorkTest {
         assertThat(replica.getAndResetWork()).isGreaterThan(EntryWorkLimiter.COMMAND_UNITS);
         replica.run(new Command.Delete(key("a")));
 
-        assertThat(replica.run(Command.Restore.of(List.of(key("a")), PushPolicy.CHECKED)))
+        assertThat(replica.run(TestPushes.restore(List.of(key("a")), PushPolicy.CHECKED)))
                 .isEqualTo(new Outcome.Restored(1, 0, Reason.NONE));
     }
 
@@ -274,7 +274,7 @@ class BoundedWorkTest {
         replica.getAndResetWork();
 
         Outcome repeated = replica.run(additions.get(19_999));
-        Outcome restored = replica.run(Command.Restore.of(List.of(key("j9999")), PushPolicy.CHECKED));
+        Outcome restored = replica.run(TestPushes.restore(List.of(key("j9999")), PushPolicy.CHECKED));
 
         assertThat(replica.getAndResetWork()).isLessThan(EntryWorkLimiter.SLICE_UNITS);
         assertThat(repeated).as("an old key no longer counts").isEqualTo(Outcome.ACCEPTED);

@@ -134,7 +134,7 @@ class GroupingKeyRepairTest {
         replica.run(new Command.Delete(EMPTY_INSTANCE));
         upgradeLogFormat();
 
-        replica.run(Command.Restore.of(List.of(EMPTY_INSTANCE), PushPolicy.CHECKED));
+        replica.run(TestPushes.restore(List.of(EMPTY_INSTANCE), PushPolicy.CHECKED));
 
         assertThat(storedKeys()).containsExactly(JOB);
         assertThat(totals.samples()).containsExactly("old_total 1", HOST_SAMPLE);

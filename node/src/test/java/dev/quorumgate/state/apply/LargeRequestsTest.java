@@ -66,7 +66,7 @@ class LargeRequestsTest {
         assertRejectedOnlyInFormat7(put(key("a"), gaugeFamilies("n", 50_001)));
         replica.run(new Command.Delete(key("a")));
 
-        assertThat(replica.run(Command.Restore.of(List.of(key("a")), PushPolicy.CHECKED)))
+        assertThat(replica.run(TestPushes.restore(List.of(key("a")), PushPolicy.CHECKED)))
                 .isEqualTo(new Outcome.Restored(1, 0, Reason.NONE));
     }
 

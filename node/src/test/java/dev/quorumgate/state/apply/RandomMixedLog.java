@@ -163,7 +163,7 @@ public final class RandomMixedLog {
             case 1, 2 -> new Command.Delete(pickStoredKey());
             case 3 -> new Command.DeleteGroups(randomList(3, this::pickStoredKey));
             case 4, 5 ->
-                Command.Restore.of(
+                TestPushes.restore(
                         randomList(2, () -> pickKey(view.history().trash().byKey())), randomPushRules());
             case 6, 7 -> randomSeriesChange(Command.SeriesAction.DELETE);
             case 8, 9 -> randomSeriesRestore();

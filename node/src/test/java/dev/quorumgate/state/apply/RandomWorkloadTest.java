@@ -159,7 +159,7 @@ class RandomWorkloadTest {
         List<GroupingKey> keys = new ArrayList<>();
         replica.view().history().trash().byKey().forEachEntry((key, deleted) -> keys.add(key));
 
-        Outcome.Restored outcome = (Outcome.Restored) replica.run(Command.Restore.of(keys, PushPolicy.UNCHECKED));
+        Outcome.Restored outcome = (Outcome.Restored) replica.run(TestPushes.restore(keys, PushPolicy.UNCHECKED));
 
         assertThat(outcome.groups() + outcome.skipped()).isEqualTo(keys.size());
         assertThat(outcome.reason().text()).doesNotContain("so much work");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.TestJobs;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.gateway.jobs.model.PastRun;
 import dev.quorumgate.state.command.Batch;
 import dev.quorumgate.state.rules.Permissions;
@@ -58,7 +59,10 @@ class RunsModelTest {
     }
 
     private static List<Job> evaluateJobs(StateView view, Instant now) {
-        return JobList.of(TestJobs.evaluator(view, Permissions.ALL.withoutDetails(), now), name -> true)
+        return JobList.of(
+                        TestJobs.evaluator(view, Permissions.ALL.withoutDetails(), now),
+                        name -> true,
+                        JobOrder.PROBLEMS_FIRST)
                 .page(0, 10);
     }
 }

@@ -32,7 +32,7 @@ class TableScenes {
     @BoundaryOffsets
     void restoresGroupNearEndOfTrashRetention(int offset) {
         stage.run(INCREMENT, new Command.Delete(JOB));
-        stage.runAfter(DAY.plusNanos(offset), Command.Restore.of(List.of(JOB), PushPolicy.CHECKED));
+        stage.runAfter(DAY.plusNanos(offset), TestPushes.restore(List.of(JOB), PushPolicy.CHECKED));
     }
 
     @BoundaryOffsets

@@ -74,4 +74,9 @@ public final class TestPushes {
     public static Command failure(GroupingKey key, String reason) {
         return new Command.RecordFailure(key, new Reason(reason), StoreLimits.UNLIMITED, "test");
     }
+
+    /** Creates a restore command with the consistency checks and limits of a push. */
+    public static Command.Restore restore(List<GroupingKey> keys, PushPolicy policy) {
+        return new Command.Restore(keys, policy.checked(), policy.storeLimits());
+    }
 }

@@ -40,7 +40,7 @@ public final class TestRules {
     static PushedFamily[] parseFamilies(String text) {
         try {
             return PushBody.of(text.getBytes(StandardCharsets.UTF_8))
-                    .parse("", NameRules.LEGACY)
+                    .parse("", NameRules.LEGACY, size -> {})
                     .toArray(PushedFamily[]::new);
         } catch (MalformedPushException e) {
             throw new AssertionError(e);

@@ -191,7 +191,7 @@ class TrashTest {
         long index = view.position().appliedIndex();
 
         Outcome.Restored result = (Outcome.Restored)
-                MultiEntryCommandRunner.run(Command.Restore.of(keys, PushPolicy.CHECKED), this::append, this::append)
+                MultiEntryCommandRunner.run(TestPushes.restore(keys, PushPolicy.CHECKED), this::append, this::append)
                         .join();
 
         assertThat(result).isEqualTo(new Outcome.Restored(1200, 0, Reason.NONE));

@@ -182,7 +182,7 @@ public final class WorkLimitLog {
         replica.run(TestRules.set("rules: [{match: '{}', expire_after: 1s}]"));
         replica.run(Command.DeleteMatching.asOfSequence(
                 replica.view().position().sequence(), GroupSelector.ALL, OptionalLong.of(keys.size())));
-        replica.run(Command.Restore.of(keys, PushPolicy.CHECKED));
+        replica.run(TestPushes.restore(keys, PushPolicy.CHECKED));
         for (int i = 0; i < 3; i++) {
             replica.run(new Command.Expire(replica.view().rules().clock().nowNanos(), 1_000_000_000, keys));
         }

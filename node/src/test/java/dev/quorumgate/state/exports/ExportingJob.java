@@ -6,6 +6,7 @@ import static dev.quorumgate.metrics.parse.otlp.TestExports.resource;
 import dev.quorumgate.gateway.jobs.JobList;
 import dev.quorumgate.gateway.jobs.TestJobs;
 import dev.quorumgate.gateway.jobs.model.Job;
+import dev.quorumgate.gateway.jobs.model.JobOrder;
 import dev.quorumgate.gateway.push.ExportReplica;
 import dev.quorumgate.metrics.model.Warning;
 import dev.quorumgate.state.apply.TestRules;
@@ -106,7 +107,10 @@ final class ExportingJob {
 
     Job evaluateJob() {
         Instant now = Instant.ofEpochSecond(0, advanceClock(0));
-        return JobList.of(TestJobs.evaluator(node.latestView(), Permissions.ALL, now), "etl"::equals)
+        return JobList.of(
+                        TestJobs.evaluator(node.latestView(), Permissions.ALL, now),
+                        "etl"::equals,
+                        JobOrder.PROBLEMS_FIRST)
                 .page(0, 1)
                 .get(0);
     }

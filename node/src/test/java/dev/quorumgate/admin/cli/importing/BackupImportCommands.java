@@ -51,7 +51,8 @@ public final class BackupImportCommands {
                     GroupingKey.of(request.getLabelsList().stream()
                             .map(label -> new Label(label.getName(), label.getValue()))
                             .toList()),
-                    PushBody.of(request.getBody().toByteArray()).parse(request.getContentType(), NameRules.UTF8),
+                    PushBody.of(request.getBody().toByteArray())
+                            .parse(request.getContentType(), NameRules.UTF8, size -> {}),
                     Command.Scope.NAMED_FAMILIES,
                     rules,
                     "");

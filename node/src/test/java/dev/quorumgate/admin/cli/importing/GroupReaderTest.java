@@ -3,13 +3,18 @@ package dev.quorumgate.admin.cli.importing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.Timestamp;
 import dev.quorumgate.admin.cli.importing.ImportWarnings.LossKind;
+import dev.quorumgate.proto.client.Bucket;
 import dev.quorumgate.proto.client.Counter;
 import dev.quorumgate.proto.client.Exemplar;
+import dev.quorumgate.proto.client.Histogram;
 import dev.quorumgate.proto.client.LabelPair;
 import dev.quorumgate.proto.client.Metric;
 import dev.quorumgate.proto.client.MetricFamily;
 import dev.quorumgate.proto.client.MetricType;
+import dev.quorumgate.proto.client.Quantile;
+import dev.quorumgate.proto.client.Summary;
 import dev.quorumgate.storage.pushgateway.PushgatewayGroup;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -17,6 +22,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests how an import combines a Pushgateway's scrape with its query API response, including pushes between the two
@@ -47,6 +54,45 @@ class GroupReaderTest {
 
         assertThat(firstMetricOfOnlyGroup(groups).getCounter())
                 .isEqualTo(Counter.newBuilder().setValue(8).build());
+    }
+
+    @ParameterizedTest(name = "count {0}")
+    @CsvSource({"3, 0.25", "4, 0.75"})
+    void usesScrapedSummaryOnlyIfItsCountIsUnchanged(int count, double median) throws Exception {
+        Summary.Builder scraped = Summary.newBuilder()
+                .setCreatedTimestamp(Timestamp.newBuilder().setSeconds(1))
+                .setSampleCount(3)
+                .setSampleSum(2)
+                .addQuantile(Quantile.newBuilder().setQuantile(0.5).setValue(0.25));
+        ScrapeIndex scrape =
+                scrapeIndex(family("s", MetricType.SUMMARY, Metric.newBuilder().setSummary(scraped)));
+        String json = "\"count\":\"" + count + "\",\"sum\":\"2\",\"quantiles\":{\"0.9\":\"1\",\"0.5\":\"0.75\"}";
+
+        Summary summary = firstMetricOfOnlyGroup(readGroups(scrape, groupJson("s", "SUMMARY", json)))
+                .getSummary();
+
+        assertThat(summary.getSampleCount()).isEqualTo(count);
+        assertThat(summary.getSampleSum()).isEqualTo(2);
+        assertThat(summary.getQuantile(0).getValue()).isEqualTo(median);
+    }
+
+    @ParameterizedTest(name = "count {0}")
+    @CsvSource({"3, 1", "4, 2"})
+    void usesScrapedHistogramOnlyIfItsCountIsUnchanged(int count, long firstBucket) throws Exception {
+        Histogram.Builder scraped = Histogram.newBuilder()
+                .setCreatedTimestamp(Timestamp.newBuilder().setSeconds(1))
+                .setSampleCount(3)
+                .setSampleSum(2)
+                .addBucket(Bucket.newBuilder().setUpperBound(1).setCumulativeCount(1));
+        ScrapeIndex scrape = scrapeIndex(
+                family("h", MetricType.HISTOGRAM, Metric.newBuilder().setHistogram(scraped)));
+        String json = "\"count\":\"" + count + "\",\"sum\":\"2\",\"buckets\":{\"1\":\"2\"}";
+
+        Histogram histogram = firstMetricOfOnlyGroup(readGroups(scrape, groupJson("h", "HISTOGRAM", json)))
+                .getHistogram();
+
+        assertThat(histogram.getSampleCount()).isEqualTo(count);
+        assertThat(histogram.getBucket(0).getCumulativeCount()).isEqualTo(firstBucket);
     }
 
     @Test
@@ -151,14 +197,20 @@ class GroupReaderTest {
     }
 
     private static MetricFamily counter(String name, double value) {
-        return MetricFamily.newBuilder()
-                .setName(name)
-                .setType(MetricType.COUNTER)
-                .addMetric(Metric.newBuilder()
-                        .addLabel(LabelPair.newBuilder().setName("job").setValue("j"))
+        return family(
+                name,
+                MetricType.COUNTER,
+                Metric.newBuilder()
                         .setCounter(Counter.newBuilder()
                                 .setValue(value)
-                                .setExemplar(Exemplar.newBuilder().setValue(1))))
+                                .setExemplar(Exemplar.newBuilder().setValue(1))));
+    }
+
+    private static MetricFamily family(String name, MetricType type, Metric.Builder metric) {
+        return MetricFamily.newBuilder()
+                .setName(name)
+                .setType(type)
+                .addMetric(metric.addLabel(LabelPair.newBuilder().setName("job").setValue("j")))
                 .build();
     }
 

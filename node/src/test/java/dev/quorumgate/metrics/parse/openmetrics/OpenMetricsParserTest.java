@@ -347,6 +347,6 @@ class OpenMetricsParserTest {
 
     private static List<PushedFamily> parseAsPush(String body, String contentType) throws Exception {
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-        return PushBody.of(bytes).parse(contentType, NameRules.LEGACY);
+        return PushBody.of(bytes).parse(contentType, NameRules.LEGACY, size -> {});
     }
 }
