@@ -263,6 +263,4 @@ class BurstTest {
     private static String writeWebConfig(TestRun run, String text) throws Exception {
         return "--web.config.file=" + Files.writeString(run.directory("web").resolve("web.yml"), text);
     }
-
-    /** Generates certificates, and returns the TLS section of a web configuration that uses them. */
 }
